@@ -1,5 +1,6 @@
 #include "controller/campaign/check_run.h"
 
+#include "checkers/final_reads.h"
 #include "common/user_text.h"
 #include "controller/campaign/check_report.h"
 #include "controller/campaign/finish.h"
@@ -68,6 +69,14 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
   return checkers;
 }
 
+/// check_file gives no verdict on such a history, because it cannot know the cause. A run that has ended
+/// names the cause in its own verdict, so its checkers speak for themselves.
+bool lacks_answers(const CheckReport& file) {
+  Finding trial{"", Verdict::kValid, "", {}, {}};
+  require_final_reads(file.history, trial);
+  return !file.transactions && (file.operations == 0 || trial.verdict != Verdict::kValid);
+}
+
 /// Reduces the history to the violation that the headline tells.
 Status minimise_headline(const RunResult& run, const CheckOptions& options, CheckReport& file) {
   const report::Subject subject = report::subject_of(run.verdict);
@@ -120,6 +129,10 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     input.stored->as_planned = as_planned && !file->transactions;
     input.stored->has_other_checker = !system.empty();
   }
+  const bool names_cause = input.stored && input.stored->record.ok() &&
+                           input.stored->record->verdict != report::RunVerdict::kValid;
+  if (names_cause && !checkers.empty() && lacks_answers(*file))
+    file->findings = check_history(file->history, checkers, options.limits);
   input.info = describe_checked(*file, history);
   if (!has_no_model) input.findings = file->findings;
   input.history = std::exchange(file->history, {});

@@ -39,7 +39,8 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       baseline_(part_, recorder, rng.split("baseline")),
       share_(part_, baseline_, recorder, rng.split("shares")),
       disk_restarts_(part_, faults),
-      quiescence_(part_) {}
+      quiescence_(part_),
+      backlog_(plan, recorder) {}
 
 void Examiner::enter(Stage next) {
   ORDEAL_CHECK(next > stage_);
@@ -80,6 +81,7 @@ void Examiner::recorded(const Op& event) {
   read_back_.recorded(event);
   damage_reads_.recorded(event);
   disk_restarts_.recorded(event);
+  backlog_.recorded(event);
 }
 
 void Examiner::ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output) {
@@ -222,7 +224,9 @@ void Examiner::probe_health(MonotonicTime now, RunOutput& output) {
 void Examiner::begin_round_recovery(MonotonicTime now) {
   ORDEAL_CHECK(stage_ == Stage::kLoad);
   last_well_ = now;
-  health_asked_ = false;
+  first_well_.reset();
+  backlog_.healed(now);
+  asked_twice_ = health_asked_ = false;
 }
 
 Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output) {
@@ -236,14 +240,19 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
       std::ranges::any_of(nodes_.all(), has_crashed))
     return RoundRecovery::kFailed;
   ask_absent_nodes(now, output);
-  const bool serves = recovery_.is_settled() && nodes_are_back();
+  const bool serves = backlog_.is_cleared(at, output) && recovery_.is_settled() && nodes_are_back();
   if (serves || nodes_.starting_until(at)) last_well_ = at;
   if (!serves && !share_.is_running()) {
     const bool is_overdue = at > last_well_ + plan_.expect_recovery + kServesSoon;
     return is_overdue && recovery_.longest_probe(at) == Duration() ? RoundRecovery::kUnproven
                                                                    : RoundRecovery::kOpen;
   }
-  if (at < not_before || (!health_asked_ && !share_.run_due(now, output))) return RoundRecovery::kOpen;
+  // A heal may cause an outage of its own a moment later, as when a node that rejoins forces an election.
+  constexpr Duration kSecondLookAfter = seconds(1);
+  first_well_ = first_well_.value_or(at);
+  if (at < std::max(not_before, *first_well_ + kSecondLookAfter)) return RoundRecovery::kOpen;
+  if (!std::exchange(asked_twice_, true)) return recovery_.doubt_all(at), RoundRecovery::kOpen;
+  if (!health_asked_ && !share_.run_due(now, output)) return RoundRecovery::kOpen;
   if (share_.has_failed()) return RoundRecovery::kFailed;
   if (!std::exchange(health_asked_, true)) probe_health(at, output);
   if (health_.is_probing() || !serves) return RoundRecovery::kOpen;

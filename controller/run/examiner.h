@@ -3,6 +3,7 @@
 // It has clients of its own and asks every entry node, so the verdict does not depend on the load's number of
 // clients, their policies or their timeouts. In the simulator it only checks `expect.every_node`.
 
+#include "controller/run/backlog.h"
 #include "controller/run/damage_reads.h"
 #include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
@@ -123,12 +124,15 @@ class Examiner {
   ServedShare share_;
   DiskRestarts disk_restarts_;
   Quiescence quiescence_;
+  Backlog backlog_;
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
   bool fault_active_ = false;
   // Of a round's recovery.
   MonotonicTime last_well_;
+  std::optional<MonotonicTime> first_well_;
+  bool asked_twice_ = false;
   bool health_asked_ = false;
   std::map<ProcessId, std::pair<NodeId, MonotonicTime>> load_sent_;  ///< where and when, of open requests
 

@@ -59,6 +59,10 @@ void Recovery::follow_faults(bool is_active, MonotonicTime now, RunOutput& outpu
     for (auto& [kind, state] : kinds_) state = std::max(state, KindState::kUnserved);
   }
   if (!was_active || is_active || may_overload(plan_)) return;
+  doubt_all(now);
+}
+
+void Recovery::doubt_all(MonotonicTime now) {
   stage_began_ = now;
   doubt({}, now);
   for (const auto& [kind, state] : kinds_) {

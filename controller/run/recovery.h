@@ -34,6 +34,8 @@ class Recovery : private ExaminerPart {
 
   // The stages, in their order. `run_due` follows each step of the run in all of them.
   void follow_faults(bool is_active, MonotonicTime now, RunOutput& output);
+  /// Everything must be served once more, as after a heal. Requires: the load goes on, without a fault.
+  void doubt_all(MonotonicTime now);
   /// `in_charge`: something must be served. `thorough`: so must each kind, and `expect.every_node` applies.
   void begin_after_heal(bool in_charge, bool thorough, MonotonicTime now, RunOutput& output);
   void begin_final_reads(MonotonicTime now, RunOutput& output);

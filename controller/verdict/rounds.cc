@@ -1,6 +1,7 @@
 #include "controller/verdict/rounds.h"
 
 #include "checkers/simple/fault_times.h"
+#include "checkers/simple/finding_builder.h"
 #include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
@@ -8,6 +9,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/report/events.h"
 #include "controller/report/fault_effects.h"
+#include "controller/run/backlog.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
 
@@ -123,7 +125,7 @@ class RoundTable {
       constexpr Duration kAtOnce = milliseconds(500);
       const Duration ended = probe.row.completed() ? history_.time(probe.row.complete) : end_;
       if (probe.told.empty() && ended < history_.time(probe.row.invoke) + kAtOnce) continue;
-      const bool is_ok = probe.row.completed() && history_.type(probe.row.complete) == OpType::kOk;
+      const OpType outcome = outcome_of(history_, probe.row);
       // A short wait long after the recovery has nothing to do with the fault.
       const Duration began = history_.time(probe.row.invoke);
       const RoundResult* round = round_at(began);
@@ -131,13 +133,18 @@ class RoundTable {
           began > round->healed + *round->recovered_in + seconds(2) &&
           ended < began + facts_.plan.expect_recovery)
         continue;
-      waited(probe.row.invoke, is_ok ? std::optional(ended) : std::nullopt);
+      // The examiner gives a probe up if the workload has no such operation for the moment.
+      if (outcome == OpType::kInfo && round != nullptr &&
+          ended < std::min(round->ended, began + facts_.plan.expect_recovery))
+        continue;
+      waited(probe.row.invoke, outcome == OpType::kOk ? std::optional(ended) : std::nullopt);
     }
     for (const std::size_t line : nemesis_lines(history_, kHealthProbe)) {
       if (history_.type(line) == OpType::kOk)
         waited(line, Duration(detail_number(history_.op(line).value, "well_since")));
       if (history_.type(line) == OpType::kFail) waited(line, std::nullopt);
     }
+    for (const std::size_t line : nemesis_lines(history_, kCaughtUp)) waited(line, history_.time(line));
     for (const std::size_t line : nemesis_lines(history_, kShareProbe)) waited(line, std::nullopt);
     const StallTimes stalls(history_);
     for (RoundResult& round : rounds_) {
@@ -186,12 +193,16 @@ class RoundTable {
       ++same->count;
       if (first + 1 != last) {
         lower(round, RoundOutcome::kInconclusive,
-              fmt::format("the anomaly {} may come from any of the rounds {} to {}", entry.code,
+              fmt::format("an anomaly ({}) may come from any of the rounds {} to {}", entry.code,
                           entry.first_round, entry.last_round));
         continue;
       }
       lower(round, RoundOutcome::kFailed,
-            (is_outage(entry.code) ? "no recovery within expect.recovery: " : "anomaly: ") + entry.code);
+            fmt::format("{} ({})",
+                        is_outage(entry.code) ? "the system did not recover within expect.recovery"
+                        : entry.of_data       ? "the data or an answer was wrong"
+                                              : "a check failed",
+                        entry.code));
       round.never_recovered = round.never_recovered || (is_outage(entry.code) && !round.recovered_in);
     }
   }

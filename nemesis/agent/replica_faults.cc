@@ -272,10 +272,17 @@ Status ReplicaFaults::stop(const Guard& guard) {
 
 Status ReplicaFaults::kill(const Guard& guard) {
   const auto replica = replica_.find_replica();
-  if (!replica) return replica.error();
   const auto supervisor = replica_.find_supervisor();
-  if (!supervisor) return supervisor.error();
   const bool power_off = std::ranges::any_of(wanted_, is_power);
+  // One that has exited by itself is as a kill leaves it, and the heal starts it.
+  if (const auto exited = replica_.has_broken();
+      !replica && supervisor && exited && *exited && !power_off && least_grace(wanted_) == Duration()) {
+    undo_.supervisor = *supervisor;
+    in_force_ = ReplicaTarget::kDead;
+    return {};
+  }
+  if (!replica) return replica.error();
+  if (!supervisor) return supervisor.error();
   if (power_off) {
     if (Status prepared = power_.prepare(power_shape(wanted_), replica_); !prepared) return prepared;
   }

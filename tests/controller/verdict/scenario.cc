@@ -124,7 +124,7 @@ void draw_rounds(Scenario& scenario, Rng& rng) {
   random.gap_max = random.duration_max = seconds(1);
   random.in_rounds = true;
   random.follows_dependencies = scenario.design == Design::kApplication;
-  plan.time_limit = seconds(12) + (scenario.bug == Bug::kNone ? Duration() : plan.expect_recovery);
+  plan.time_limit = seconds(14) + (scenario.bug == Bug::kNone ? Duration() : plan.expect_recovery);
   scenario.has_idle_fault = rng.chance(1, 2);
 }
 
