@@ -35,6 +35,8 @@ void DiskRestarts::replied(const ExaminerClients::Reply& reply, MonotonicTime no
   if (reply.request.purpose == Purpose::kFinal && is_ok && kind_of(question) == "read") {
     const std::vector<Value> keys = keys_touched(question.key, question.value);
     if (old_keys_.contains(keys.front()) && !is_blank(reply.completion.value)) old_reads_[keys] = question;
+    if (first_restart_ && old_reads_.contains(keys))
+      blank_[{keys, reply.request.node}] = is_blank(reply.completion.value);
   }
   if (reply.request.tag != kOldReadTag) return;
   is_asking_ = false;
@@ -57,23 +59,33 @@ bool DiskRestarts::restart_next(MonotonicTime now, RunOutput& output) {
     return false;
   }
   restarted_ = *next;
+  first_restart_ = first_restart_.value_or(now);
   faults_.restart({restarted_}, FaultRunner::Restart::kToReadDisk, now, output);
   turn_ = std::ranges::find(nodes_.entries(), restarted_) - nodes_.entries().begin();
   for (const auto& [keys, question] : old_reads_) unread_.push_back(question);
   return true;
 }
 
-bool DiskRestarts::run_due(Now now, bool nodes_are_back, RunOutput& output) {
-  if (!faults_.quiet() || nodes_.starting_until(now.monotonic))
-    deadline_ = now.monotonic + plan_.expect_recovery + seconds(1);
-  if (!faults_.quiet() || is_asking_) return false;
+void DiskRestarts::conclude(MonotonicTime now, RunOutput& output) {
+  if (std::ranges::any_of(blank_, [](const auto& read) { return read.second; })) {
+    is_in_memory_ = true;
+    recorder_.append(make_op(kNemesisProcess, kOldWritesGone, {},
+                             Value::Map{{"since", recorder_.since_start(first_restart_.value()).ns()}}),
+                     now, output);
+  }
   if (is_in_memory_) {
     tally_.leave_unchecked("durability",
                            fmt::format("durability, because a restart of {} also lost writes from before the "
                                        "disk fault. It may keep its data in memory",
                                        node_name(restarted_)));
-    return true;
   }
+}
+
+bool DiskRestarts::run_due(Now now, bool nodes_are_back, RunOutput& output) {
+  if (!faults_.quiet() || nodes_.starting_until(now.monotonic))
+    deadline_ = now.monotonic + plan_.expect_recovery + seconds(1);
+  if (!faults_.quiet() || is_asking_) return false;
+  if (is_in_memory_) return true;
   if (restarted_ == kNoNode || (unread_.empty() && nodes_are_back))
     return !restart_next(now.monotonic, output);
   // The final reads then name what does not answer.

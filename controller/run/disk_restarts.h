@@ -9,9 +9,13 @@
 
 namespace ordeal {
 
+/// The `f` of the nemesis's line if only the repeated reads show that, because a cache hid it at first.
+inline constexpr std::string_view kOldWritesGone = "old-writes-gone";
+
 class DiskRestarts : private ExaminerPart {
  public:
-  DiskRestarts(const ExaminerPart& part, FaultRunner& faults) : ExaminerPart(part), faults_(faults) {}
+  DiskRestarts(const ExaminerPart& part, FaultRunner& faults, Recorder& recorder)
+      : ExaminerPart(part), faults_(faults), recorder_(recorder) {}
 
   void recorded(const Op& event);
   /// Takes the answers to the final reads, and to its own.
@@ -19,11 +23,16 @@ class DiskRestarts : private ExaminerPart {
   /// `nodes_are_back`: all are alive since the latest fault. True: it is over.
   [[nodiscard]] bool run_due(Now now, bool nodes_are_back, RunOutput& output);
   [[nodiscard]] bool needs_final_reads() const { return restarted_ != kNoNode && !is_in_memory_; }
+  /// After the repeated reads.
+  void conclude(MonotonicTime now, RunOutput& output);
 
  private:
   [[nodiscard]] bool restart_next(MonotonicTime now, RunOutput& output);
 
   FaultRunner& faults_;
+  Recorder& recorder_;
+  std::optional<MonotonicTime> first_restart_;
+  std::map<std::pair<std::vector<Value>, NodeId>, bool> blank_;  ///< the latest final read of an old key
   std::set<Value> old_keys_;
   std::map<std::vector<Value>, Op> old_reads_;  ///< of such keys, which found data
   std::vector<Op> unread_;                      ///< of those, since the latest restart

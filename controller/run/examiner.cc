@@ -38,7 +38,7 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       health_(plan, in_charge_, recorder, tally),
       baseline_(part_, recorder, rng.split("baseline")),
       share_(part_, baseline_, recorder, rng.split("shares")),
-      disk_restarts_(part_, faults),
+      disk_restarts_(part_, faults, recorder),
       quiescence_(part_),
       backlog_(plan, recorder) {}
 
@@ -336,6 +336,7 @@ bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) 
     // A node that did not start again has its verdict.
     if (disk_restarts_.needs_final_reads() && faults_.count_crashed() > 0) return true;
     if (disk_restarts_.needs_final_reads() && !run_reads(now, changes_open, output)) return false;
+    disk_restarts_.conclude(now.monotonic, output);
     enter(Stage::kLastRound);
     clients_.stop_recording();
     recovery_.begin_last_round(now.monotonic, output);

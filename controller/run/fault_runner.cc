@@ -224,9 +224,6 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) 
 
 void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output,
                         Value::Map marks) {
-  for (const NodeId node : nodes_down(spec)) {
-    if (traits_of(spec).fate == NodeFate::kStopped) shaken_.erase(node);
-  }
   const FaultId id = ++last_fault_;
   if (const auto* transfer = std::get_if<TransferFault>(&spec)) last_transfer_ = transfer->target;
   // A process that is paused, or is stopping by itself, may still run out of memory.
@@ -278,6 +275,9 @@ void FaultRunner::await(Active fault, MonotonicTime now, RunOutput& output) {
 void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput& output) {
   fault.stage = Stage::kRemoving;
   ++fault.removals;
+  for (const NodeId node : nodes_down(fault.spec)) {
+    if (traits_of(fault.spec).fate == NodeFate::kStopped) shaken_.erase(node);
+  }
   for (const NodeId node : traits_of(fault.spec).kills() ? nodes_down(fault.spec) : std::vector<NodeId>())
     dying_until_.erase(node);
   if (const DiskFault* damage = as_damage(fault.spec); damage != nullptr && damage->lasting) {

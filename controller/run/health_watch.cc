@@ -66,6 +66,8 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
     return true;
   });
   for (const auto& [from, to] : checkup.connections) {
+    // While a server does not listen, its closed connections look as if it had made them.
+    if (had_faults_ && learned_.connections.contains({to, from})) continue;
     if (learned_.running.contains(from) && learned_.running.contains(to))
       learned_.connections.emplace(from, to);
   }

@@ -50,7 +50,8 @@ void Recovery::follow_faults(bool is_active, MonotonicTime now, RunOutput& outpu
   if (is_active || was_active) last_fault_ = now;
   if (is_active && !was_active) {
     if (const auto outage = doubts_.find({});
-        outage != doubts_.end() && outage->second.since == stage_began_ && outage->second.is_asked) {
+        outage != doubts_.end() && outage->second.since == stage_began_ && outage->second.is_asked &&
+        longest_probe(now) <= plan_.expect_recovery) {
       tally_.leave_unchecked("recovery-time",
                              "the recovery from a fault after which nobody was served until the next fault. "
                              "To check it, make the gaps between faults longer than expect.recovery");
@@ -251,6 +252,9 @@ void Recovery::replied(const ExaminerClients::Reply& reply, MonotonicTime now, R
     completed(request.op, completion, request.sent, now, output);
   else if (own_workload_ || !served)
     count_server(request.op, completion, served, now, output);
+  if (!served && !is_redirect(completion) && stage_ == Stage::kNoFault && nodes_.had_faults() &&
+      !nodes_.at(request.node).has_load)
+    doubt_nodes(kind_of(request.op), now);
   if (only_awaits({"", request.node}) && completion.type != OpType::kInfo)
     end({"", request.node}, OpType::kOk, now, output);
   const bool itself = completion.node == kNoNode || completion.node == request.node;

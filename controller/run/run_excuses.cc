@@ -24,6 +24,7 @@ void RunLoop::State::on(const NodeDeath& death) {
   }
   if (!death.outside && !death.bad_access && may_exit_late(death.node)) {
     record_excused_exit(death);
+    if (faults.may_have_killed(death.node)) return;  // That heal starts it.
     return faults.restart({death.node}, FaultRunner::Restart::kAfterLateExit, now.monotonic, *output);
   }
   const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
@@ -51,7 +52,7 @@ void RunLoop::State::on(const NodeDeath& death) {
 /// it.
 bool RunLoop::State::may_exit_late(NodeId node) {
   const std::optional<MonotonicTime> healed = faults.shaken_since(node);
-  if (!healed || faults.may_have_killed(node)) return false;
+  if (!healed) return false;
   return now.monotonic <= *healed + (examiner.nodes().at(node).served
                                          ? plan.expect_recovery
                                          : std::min(plan.expect_recovery, seconds(5)));

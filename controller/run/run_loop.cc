@@ -114,13 +114,12 @@ void RunLoop::State::on(const Trouble& trouble) {
   output->notes.push_back(std::move(what));
 }
 
-/// The examiner asks for a step every few milliseconds. If that comes late, the nodes may have waited too.
-void RunLoop::State::note_stall() {
+void RunLoop::State::note_stall(Duration length) {
   constexpr Duration kStallMin = milliseconds(100);
-  const Duration late = now.monotonic - wake_asked;
-  if (load_began && examiner.is_in_charge() && late >= kStallMin)
-    recorder.append(make_op(kNemesisProcess, kStalled, {}, Value::Map{{"ns", late.ns()}}), now.monotonic,
-                    *output);
+  if (length < kStallMin || !load_began || !examiner.is_in_charge()) return;
+  length = std::min(length, now.monotonic - std::exchange(last_stall, now.monotonic));
+  recorder.append(make_op(kNemesisProcess, kStalled, {}, Value::Map{{"ns", length.ns()}}), now.monotonic,
+                  *output);
 }
 
 /// Once: end the load, heal, read, finish. Again: do not wait for the reads either.
@@ -399,7 +398,8 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
   state.output = &output;
   state.now = {std::max(now.monotonic, state.now.monotonic), now.wall};
   if (state.phase != RunPhase::kDone) {
-    state.note_stall();
+    // The examiner asks for a step every few milliseconds. If that comes late, the nodes may have waited too.
+    state.note_stall(state.now.monotonic - state.wake_asked);
     const std::vector<NodeId> awaited = nodes_awaiting_restart(state.plan, state.faults, input);
     std::visit([&](const auto& told) { state.on(told); }, input);
     for (const NodeId node : awaited) {

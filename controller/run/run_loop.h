@@ -69,10 +69,14 @@ struct Checkup {
   std::map<NodeId, std::string> health;
   Duration health_age;  ///< by how much those results may be out of date
 };
+/// For this long, far more processes wanted to run on the controller's machine than it has processors.
+struct MachineBusy {
+  Duration length;
+};
 /// Time has passed.
 struct Wake {};
 using RunInput = std::variant<Wake, CallReply, CallClosed, EnvironmentResult, NodeObservation, NodeEvent,
-                              Trouble, NodeDeath, Checkup, Interrupt>;
+                              Trouble, NodeDeath, Checkup, MachineBusy, Interrupt>;
 
 // --- What the driver does ---
 

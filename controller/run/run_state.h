@@ -43,9 +43,10 @@ struct RunLoop::State {
   void on(const Trouble& trouble);
   void on(const NodeDeath& death);
   void on(const Checkup& checkup) { examiner.health().take(checkup, now.monotonic, *output); }
+  void on(const MachineBusy& busy) { note_stall(busy.length); }
   void on(const Interrupt&);
 
-  void note_stall();
+  void note_stall(Duration length);
   [[nodiscard]] bool may_exit_late(NodeId node);
   void record_excused_exit(const NodeDeath& death);
 
@@ -110,6 +111,7 @@ struct RunLoop::State {
   RunOutput* output = nullptr;  ///< of this step
   RunPhase phase = RunPhase::kStarting;
   MonotonicTime phase_start;
+  MonotonicTime last_stall;  ///< its end
   MonotonicTime wake_asked;  ///< by the previous step
   std::vector<PhaseTime> past_phases;
   MonotonicTime load_start;  ///< set when the load begins

@@ -11,6 +11,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "controller/report/events.h"
+#include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
 #include "controller/verdict/rounds.h"
@@ -121,8 +122,12 @@ TimedAnomaly time_witness(const RoundFacts& facts, const Witness& witness) {
     if (step.bystander) continue;
     last = std::max(last, step.invoke);
     anomaly.from = std::min(anomaly.from, history.time(step.invoke));
-    anomaly.of_data =
-        anomaly.of_data || (step.complete && is_served(history, static_cast<std::uint32_t>(*step.complete)));
+    const auto row = std::ranges::lower_bound(facts.operations, step.invoke, {}, &OperationRow::invoke);
+    if (row == facts.operations.end() || row->invoke != step.invoke || !row->completed() ||
+        !is_served(history, row->complete) || is_outage(witness.anomaly))
+      continue;
+    anomaly.of_data = true;
+    anomaly.to = std::max(anomaly.to, history.time(row->complete));
   }
   if (witness.anomaly == "lost" && witness.stuck.size() == 1) {
     anomaly.to = report::last_time(history);  // It names only the write.
@@ -151,6 +156,9 @@ std::vector<report::TimeBounds> restart_times(const RoundFacts& facts) {
     times.push_back(
         {event.time, next == facts.faults.end() ? report::last_time(facts.history) : next->asked});
   }
+  for (const std::size_t line : nemesis_lines(facts.history, kOldWritesGone))
+    times.push_back(
+        {Duration(detail_number(facts.history.op(line).value, "since")), report::last_time(facts.history)});
   return times;
 }
 
@@ -193,7 +201,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
 void excuse_restarts(const RoundFacts& facts, Decision& decision) {
   if (restart_times(facts).empty()) return;
   decision.unchecked.push_back(
-      {"restart", "anomalies that Ordeal's own restart after a failed round may have caused"});
+      {"restart", "anomalies that Ordeal's own restart of the nodes may have caused"});
   std::erase_if(decision.findings, [&](const Finding& finding) {
     return finding.verdict == Verdict::kInvalid && time_anomalies(facts, finding).empty();
   });

@@ -39,16 +39,23 @@ class RoundTable {
     // Nobody knows whether a checker program looks at data.
     bool data_checked = decision.vacuous.empty() && restart_times(facts_).empty() &&
                         (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty());
+    Duration examples_from = end_;
     for (const Finding& finding : decision.findings) {
       data_checked = data_checked && finding.verdict != Verdict::kUnknown;
       // The live checker repeats another one.
       if (finding.verdict != Verdict::kInvalid || finding.checker == "live") continue;
       for (const TimedAnomaly& anomaly : time_anomalies(facts_, finding)) {
         data_checked = data_checked && (anomaly.exact || !anomaly.of_data);
+        if (anomaly.of_data && !anomaly.exact) examples_from = std::min(examples_from, anomaly.to);
         assign(anomaly);
       }
     }
-    for (RoundResult& round : rounds_) round.data_checked = data_checked && round.recovered_in;
+    for (RoundResult& round : rounds_) {
+      round.data_checked = data_checked && round.recovered_in;
+      if (round.began > examples_from)
+        lower(round, RoundOutcome::kInconclusive,
+              "the checker names only the first anomalies, which came earlier");
+    }
     return std::move(rounds_);
   }
 
@@ -150,7 +157,8 @@ class RoundTable {
     for (RoundResult& round : rounds_) {
       if (history_.find_name(kNoBaseline))
         lower(round, RoundOutcome::kInconclusive, "the system hardly worked before the first fault");
-      if (stalls.disturb(round.began, round.ended))
+      const bool is_in_time = round.recovered_in && *round.recovered_in <= facts_.plan.expect_recovery;
+      if (!is_in_time && stalls.disturb(round.began, round.ended))
         lower(round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
       if (!round.recovered_in)
         lower(round, RoundOutcome::kInconclusive, "no full recovery was seen before the round ended");

@@ -38,7 +38,8 @@ struct TimedAnomaly {
 };
 /// Whether the code says that the system did not recover.
 [[nodiscard]] bool is_outage(std::string_view code);
-/// Without those that the restart after a failed round may have caused. Requires: the finding is invalid.
+/// Without those that the examiner's restart may have caused, after a failed round or of a store in memory.
+/// Requires: the finding is invalid.
 [[nodiscard]] std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding);
 /// From each such restart until the next fault.
 [[nodiscard]] std::vector<report::TimeBounds> restart_times(const RoundFacts& facts);

@@ -1,6 +1,7 @@
 #include "controller/env/driver/driver.h"
 
 #include "controller/env/driver/file_call_watch.h"
+#include "controller/env/driver/run_queue.h"
 #include "controller/env/wire/line_channel.h"
 #include "controller/env/wire/transport.h"
 #include "os/clocks.h"
@@ -60,6 +61,7 @@ class Driver {
   std::unique_ptr<CounterReader> at_load_start_;
   std::unique_ptr<CounterReader> at_load_end_;
   Flows checkups_;
+  RunQueue run_queue_{start_};
 };
 
 Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
@@ -192,6 +194,7 @@ void Driver::note_lateness(const RunOutput& output) {
 void Driver::look_around() {
   next_look_ = os::monotonic_now() + kProgressInterval;
   for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
+  if (const auto busy = run_queue_.run_due(os::monotonic_now())) inbox_.emplace_back(MachineBusy{*busy});
   tell_deaths();
   hooks_.on_progress(loop_.progress());
 }

@@ -188,8 +188,11 @@ void ModelStore::let_bug_act(Duration now) {
       return (has_database && each.first >= kDatabase) || each.second.changes_before_faults[f] > 1;
     });
   };
-  const bool loses_node = bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly ||
-                          (bug == Bug::kNodeAwayTooLong && !scenario_.aborts && injected_ == 1);
+  // Rule 5 excuses a part of the absence of a node that stopped with damaged files.
+  const bool loses_node =
+      bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly ||
+      (bug == Bug::kNodeAwayTooLong && !scenario_.aborts && injected_ == 1 &&
+       !(scenario_.exits_at_disk_faults && scenario_.plan.fault_events.back().request.shape == "flip-bit"));
   // A short baseline or a slow load proves too little.
   const bool shows_share = scenario_.design != Design::kSlow && scenario_.design != Design::kPrimary &&
                            scenario_.design != Design::kShardClient && !scenario_.aborts && injected_ == 1 &&
