@@ -139,7 +139,7 @@ class Runner {
   }
 
   [[nodiscard]] Launch launch_of(const std::vector<std::string>& command, const std::string& log) const {
-    return {command, task_.environment, user_, task_.folder, log};
+    return {command, task_.environment, user_, task_.folder, log, /*leads_session=*/task_.is_container};
   }
 
   /// The folder and the files, which are the user's.

@@ -4,6 +4,7 @@
 #include <grp.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -39,11 +40,22 @@ void become_user(const User& user) {
   setenv("HOME", user.home.c_str(), 1);
 }
 
+/// The leader of a group cannot call setsid, as some launchers do. So a child founds the group, and exits.
+bool join_new_group() {
+  const pid_t founder = fork();
+  if (founder == 0) _exit(0);
+  if (founder < 0) return false;
+  const bool joined = setpgid(founder, founder) == 0 && setpgid(0, founder) == 0;
+  waitpid(founder, nullptr, 0);
+  return joined;
+}
+
 [[noreturn]] void become(const Launch& wanted, pid_t parent) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
   open_log(wanted.log);
+  if (wanted.leads_session ? setsid() < 0 : !join_new_group()) give_up("cannot create a process group");
   if (wanted.user) become_user(*wanted.user);
   // After the change of user, which clears it.
   prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -22,10 +22,12 @@ struct Launch {
   std::vector<std::string> environment;
   std::optional<User> user;  ///< none: as we are
   std::string folder;
-  std::string log;  ///< empty: our own output
+  std::string log;             ///< empty: our own output
+  bool leads_session = false;  ///< as the program of a container does
 };
 /// The process, which dies when this one does; -1 when there can be none. A program that cannot be executed
-/// says why on its log and exits with 127.
+/// says why on its log and exits with 127. It has a process group of its own, because some servers, such as
+/// Apache, signal their whole group when they stop.
 [[nodiscard]] pid_t launch(const Launch& wanted);
 
 }  // namespace ordeal::supervisor

@@ -9,6 +9,7 @@ from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, w
 
 RUN_LABEL = "--filter=label=ordeal.run"
 RELEASED = ROOT / "tests/compatibility/0.4/f5a45a16"
+SERVE = "echo ok > /tmp/live; httpd -f -p 8080 -h /tmp"
 
 
 class Compose(Shop):
@@ -64,6 +65,13 @@ class Long(LongShop, Compose):
     def compose(self, *arguments):
         return shell("docker-compose", *arguments, cwd=self.folder)
 
+    def replace_services(self, services, **top):
+        """Each service has a shell script as its command. The default one serves the entry's path."""
+        for service in services.values():
+            script = service.get("command", SERVE).replace("$", "$$")
+            service.update(image="shop.local/shop:1", command=["sh", "-c", script])
+        (self.folder / "compose.yaml").write_text(json.dumps({"services": services, **top}))
+
     def start_own_copy(self):
         self.addCleanup(self.compose, "down", "--volumes", "--timeout=1")
         self.compose("up", "--detach", "--wait")
@@ -103,6 +111,11 @@ class Long(LongShop, Compose):
         self.run_shop(0, NO_FAULTS)
         for file in (self.folder / "store").rglob("*"):
             self.assertFalse(file.is_file() and b"quince-0815" in file.read_bytes(), file)
+
+    def test_server_may_signal_its_process_group_when_it_stops(self):
+        self.replace_services({"web": {"command": f"trap 'kill 0' WINCH; {SERVE} & wait",
+                                       "stop_signal": "SIGWINCH"}})
+        self.run_shop(0, NO_FAULTS + "faults: {events: [{at: 1s, for: 1s, fault: shutdown, target: web}]}\n")
 
     def test_released_plans_keep_their_verdicts(self):
         for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):

@@ -147,6 +147,19 @@ TEST_F(SupervisedSystem, AContainerMayAbortWhileItStopsButNotFault) {
   }
 }
 
+TEST_F(SupervisedSystem, ASignalToAProgramsGroupReachesNoOtherProgram) {
+  start(R"({"folder": "DIR", "processes": [{"name": "one", "command": ["sh", "-c", "kill -HUP 0"]}]})");
+  EXPECT_TRUE(program_->wait_for_text("one exited unexpectedly with signal 1", seconds(30)));
+  program_.emplace(std::vector<std::string>{"ordeal-supervisor", "--container", path("pid"), "--", "sh", "-c",
+                                            "kill -HUP 0"});
+  EXPECT_TRUE(program_->wait_for_text("sh exited unexpectedly with signal 1", seconds(30)));
+}
+
+TEST_F(SupervisedSystem, AProgramCanStartASessionWithoutAFork) {
+  start(R"({"folder": "DIR", "processes": [{"name": "one", "command": ["setsid", "sh", "-c", "exit 7"]}]})");
+  EXPECT_TRUE(program_->wait_for_text("one exited unexpectedly with exit code 7", seconds(30)));
+}
+
 TEST(SupervisorProgram, SaysWhatIsWrongWithItsArguments) {
   EXPECT_EQ(run_program({"ordeal-supervisor"}).exit_code, 254);
   EXPECT_THAT(run_program({"ordeal-supervisor", "--task"}).err,
