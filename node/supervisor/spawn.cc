@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -69,6 +70,12 @@ bool join_new_group() {
   give_up("cannot run " + wanted.command.front());
 }
 
+std::optional<id_t> parse_id(const std::string& text) {
+  id_t id = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), id);
+  return error == std::errc() && *end == '\0' ? std::optional(id) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<User> find_user(const std::string& name) {
@@ -77,11 +84,15 @@ std::optional<User> find_user(const std::string& name) {
     std::istringstream fields(line);
     std::vector<std::string> found;
     for (std::string field; std::getline(fields, field, ':');) found.push_back(field);
-    if (found.size() < 6 || found[0] != name) continue;
+    if (found.size() < 6 || (found[0] != name && found[2] != name)) continue;
     return User{static_cast<uid_t>(std::strtoul(found[2].c_str(), nullptr, 10)),
                 static_cast<gid_t>(std::strtoul(found[3].c_str(), nullptr, 10)), found[5]};
   }
-  return std::nullopt;
+  const std::size_t colon = name.find(':');
+  const std::optional<id_t> uid = parse_id(name.substr(0, colon));
+  const std::optional<id_t> gid = parse_id(colon == std::string::npos ? "0" : name.substr(colon + 1));
+  if (!uid || !gid) return std::nullopt;
+  return User{*uid, *gid, "/"};
 }
 
 pid_t launch(const Launch& wanted) {

@@ -14,7 +14,8 @@ struct User {
   gid_t gid = 0;
   std::string home;
 };
-/// From /etc/passwd alone: a static program has no other directory of users. None: not there.
+/// From /etc/passwd alone: a static program has no other directory of users. As in Docker, "UID" and
+/// "UID:GID" need no entry there, and the group is then 0 by default. None: not there.
 [[nodiscard]] std::optional<User> find_user(const std::string& name);
 
 struct Launch {

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <signal.h>
+#include <unistd.h>
 
 #include <chrono>
 #include <functional>
@@ -158,6 +159,18 @@ TEST_F(SupervisedSystem, ASignalToAProgramsGroupReachesNoOtherProgram) {
 TEST_F(SupervisedSystem, AProgramCanStartASessionWithoutAFork) {
   start(R"({"folder": "DIR", "processes": [{"name": "one", "command": ["setsid", "sh", "-c", "exit 7"]}]})");
   EXPECT_TRUE(program_->wait_for_text("one exited unexpectedly with exit code 7", seconds(30)));
+}
+
+TEST_F(SupervisedSystem, AUserMayBeANumber) {
+  if (chown(directory_.write("owned", "").c_str(), 4321, 77) != 0) GTEST_SKIP() << "it needs root";
+  for (const auto& [user, said] : {std::pair("4321", "is 4321:0."),
+                                   {"4321:77", "is 4321:77."},
+                                   {"4321x", "does not exist"},
+                                   {"4294967296", "does not exist"}}) {
+    start(std::string(R"({"user": ")") + user + R"(", "processes": [{"name": "one", "command":
+      ["sh", "-c", "echo is $(id -u):$(id -g)."]}]})");
+    EXPECT_TRUE(program_->wait_for_text(said, seconds(30))) << user;
+  }
 }
 
 TEST(SupervisorProgram, SaysWhatIsWrongWithItsArguments) {
