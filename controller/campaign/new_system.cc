@@ -136,7 +136,7 @@ std::string application_text(const std::string& name, const std::string& source,
       "version: 1\nname: {}\n{}\n"
       "entry: [{}]  # the components that take requests\n\n"
       "# Without a client, Ordeal sends GET requests, and checks availability and recovery.\n"
-      "options: {{port: {}, path: {}{}{}}}\n\n"
+      "options: {{port: {}, path: {}{}, hostname: localhost{}}}\n\n"
       "# To check that nothing is lost, adapt client.py, and remove the # from these lines:\n"
       "# client: [python3, client.py, \"{{{{port}}}}\"]\n"
       "# workloads: {{set: set-full}}\n",

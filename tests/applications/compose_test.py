@@ -117,6 +117,18 @@ class Long(LongShop, Compose):
                                        "stop_signal": "SIGWINCH"}})
         self.run_shop(0, NO_FAULTS + "faults: {events: [{at: 1s, for: 1s, fault: shutdown, target: web}]}\n")
 
+    def test_first_run_names_a_host_and_refuses_error_pages(self):
+        self.replace_services({"web": {"command": """exec python3 -c 'import http.server, socketserver
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(302 if self.headers["Host"].startswith("localhost") else 400)
+        self.end_headers()
+socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
+        run = [*self.run_arguments(NO_FAULTS), "--verbose", "--set", "status=200-499"]
+        self.assertIn("HTTP status 302. Redirects are not followed", self.ordeal(0, *run))
+        self.edit(self.system, "hostname: localhost", "wait: 15s")
+        self.assertIn("HTTP status 400 before any fault", self.ordeal(254, *run))
+
     def test_released_plans_keep_their_verdicts(self):
         for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):
             with self.subTest(name):

@@ -7,10 +7,12 @@
 
 #include <curl/curl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstring>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -82,8 +84,8 @@ Failure failure_of_transfer(CURL* easy, CURLcode code) {
   }
 }
 
-/// None: the response was as expected.
-std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout) {
+/// None: the response was as expected. `status` is set if there was a response.
+std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout, long& status) {
   using List = std::unique_ptr<curl_slist, void (*)(curl_slist*)>;
   const auto list_of = [](const std::string& line) {
     return List(line.empty() ? nullptr : curl_slist_append(nullptr, line.c_str()), &curl_slist_free_all);
@@ -113,11 +115,11 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
   if (const char* ca = settings.ca.empty() ? kTrusted : settings.ca.c_str())
     curl_easy_setopt(easy, CURLOPT_CAINFO, ca);
   if (const CURLcode code = curl_easy_perform(easy); code != CURLE_OK) return failure_of_transfer(easy, code);
-  long status = 0;
   curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
   if (!settings.expects(status))
-    return Failure{fmt::format("HTTP status {}", status),
-                   status == 401 || status == 403 ? "header and status" : "path and status"};
+    return Failure{fmt::format("HTTP status {}", status), status == 401 || status == 403 ? "header and status"
+                                                          : status == 400 ? "hostname, path and status"
+                                                                          : "path and status"};
   if (body.find(settings.text) == std::string::npos)
     return Failure{"the response lacks the expected text", "path and text"};
   return std::nullopt;
@@ -137,6 +139,13 @@ Value::Map succeeded() {
   return answer;
 }
 
+/// An error status does so only if the user expects it apart from the range that starts at 200.
+bool shows_service(const Settings& settings, long status) {
+  return status < 400 || std::ranges::any_of(settings.statuses, [&](const auto& range) {
+           return range.first > 200 && range.first <= status && status <= range.second;
+         });
+}
+
 }  // namespace
 
 Value::Map Client::answer(const Value& request) {
@@ -150,7 +159,8 @@ Value::Map Client::answer(const Value& request) {
       f == kGetUrl ? destination_of_url(*settings_)
                    : destination_of_node(*settings_, node,
                                          nodes == nullptr ? std::string() : detail_text(*nodes, node));
-  const std::optional<Failure> failure = get(*settings_, to, timeout_of(request));
+  long status = 0;
+  const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status);
   if (!failure) return succeeded();
   return {{"type", failure->is_unanswered ? "info" : "fail"}, {"error", failure->error}};
 }
@@ -166,8 +176,11 @@ Value::Map Client::set_up(const Value& request) {
     }
   }
   if (!settings_->url.empty()) all.push_back(destination_of_url(*settings_));
+  std::set<long> statuses;
   for (const Destination& to : all) {
-    const std::optional<Failure> failure = get(*settings_, to, timeout_of(request));
+    long status = 0;
+    const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status);
+    statuses.insert(status);
     if (!failure) continue;
     if (os::monotonic_now() < *first_setup_ + settings_->wait)
       return failed_with(fmt::format("{}: {}", to.name, failure->error));
@@ -180,7 +193,29 @@ Value::Map Client::set_up(const Value& request) {
                      "The nodes do answer, so check --set url. To reach a Service, add --controller job.")
                : fmt::format("Check the options {} (--set NAME=VALUE).", failure->options)));
   }
-  return succeeded();
+  if (all.empty()) return succeeded();
+  const std::string seen =
+      fmt::format("GET {} gets HTTP status {}", settings_->path, fmt::join(statuses, " and "));
+  if (std::ranges::none_of(statuses, [&](long status) { return shows_service(*settings_, status); }))
+    return refuse_error_pages(seen);
+  const char* next_step = *statuses.begin() / 100 == 3
+                              ? "Redirects are not followed. If this one leads to an installer or a login, "
+                                "the run tests little, so choose another page with --set path"
+                              : "To check data too, follow docs/guides/your-application.md";
+  return {{"type", "ok"}, {"note", fmt::format("{}. {}", seen, next_step)}};
+}
+
+Value::Map Client::refuse_error_pages(const std::string& seen) {
+  const MonotonicTime now = os::monotonic_now();
+  if (!first_error_pages_) first_error_pages_ = now;
+  // A server that already answers is seldom still starting, so the user need not sit out the whole wait.
+  if (now < std::min(*first_error_pages_ + settings_->wait / 3, *first_setup_ + settings_->wait))
+    return failed_with(seen);
+  return fatal_with(
+      fmt::format("{} before any fault, so the run would test only an error page. Check the options path, "
+                  "hostname and header (--set NAME=VALUE). If that answer is right, name its code in --set "
+                  "status. If the service is still starting, raise --set wait",
+                  seen));
 }
 
 }  // namespace ordeal::http_system

@@ -23,9 +23,12 @@ class Client {
  private:
   /// Succeeds once every node and the URL answer as expected, so that no run starts on a wrong port or path.
   [[nodiscard]] Value::Map set_up(const Value& request);
+  /// The answer to a `setup` that got only error pages, which a wide range of `status` let through.
+  [[nodiscard]] Value::Map refuse_error_pages(const std::string& seen);
 
   Result<Settings> settings_;
   std::optional<MonotonicTime> first_setup_;
+  std::optional<MonotonicTime> first_error_pages_;
 };
 
 }  // namespace ordeal::http_system

@@ -176,6 +176,14 @@ class Client(unittest.TestCase):
         self.assertEqual(self.error(f"url=http://127.0.0.1:{self.port}/broken", f="get-url"),
                          "HTTP status 500")
 
+    def test_error_pages_alone_start_no_run(self) -> None:
+        self.serve()
+        self.assertIn("HTTP status 401", self.error("path=/private", "status=200-499", f="setup"))
+        self.assertEqual(self.error("path=/private", "status=200-499"), "")
+        self.assertEqual(self.error("path=/moved", "status=200-499", f="setup"), "")
+        for status in "401", "400-499", "200-299,401":
+            self.assertEqual(self.error("path=/private", f"status={status}", f="setup"), "")
+
     def test_certificates_are_verified(self) -> None:
         pem = self.enterContext(tempfile.TemporaryDirectory()) + "/web.pem"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
@@ -222,7 +230,7 @@ class Runs(FolderTest):
         self.environment["ORDEAL_HTTP_HEADER"] = "Authorization: Bearer quince-1234"
         self.finish(self.start("run", "--system", "http", "--plan", "plan.yaml", "--set", "timeout=20s",
                                "--set", "outage=20s"), 0, "during 1 of 1 faults (kill)",
-                    "not checked: requests through")
+                    "not checked: requests through", "gets HTTP status 200")
         for file in self.stored.resolve().rglob("*"):
             self.assertFalse(file.is_file() and b"quince-1234" in file.read_bytes(), file)
         self.finish(self.start("check", "store/latest", "--system", "http"), 0, "1 of 1 recoveries")
