@@ -1,6 +1,7 @@
 #include "controller/campaign/new_system.h"
 
 #include "common/user_text.h"
+#include "common/yaml/document.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/store/store.h"
 #include "controller/systems/application/read_application.h"
@@ -70,7 +71,10 @@ Status write_files(const fs::path& folder, const FileTexts& files) {
 bool is_compose_file(const fs::path& file) {
   const Result<std::string> bytes = os::read_file(file);
   const std::string text = "\n" + (bytes.ok() ? to_utf8(*bytes).value_or("") : "");
+  const Result<YamlNode> root = load_yaml(text, "", {.is_foreign = true});
   const auto has_key = [&](const char* key) {
+    if (root.ok()) return root->find(key) != nullptr;
+    // It has several documents, or an error that its own tool explains best.
     return text.find(fmt::format("\n{}:", key)) != std::string::npos;
   };
   return !has_key("apiVersion") && (has_key("services") || has_key("include"));

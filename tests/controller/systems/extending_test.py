@@ -40,11 +40,12 @@ class Starter(FolderTest):
         self.assertEqual((self.folder / "client.py").read_text(), "mine")
 
     def test_init_blames_the_machine_for_a_missing_tool(self):
-        (self.top / "compose.yaml").write_text("services: {web: {image: web}}")
         (self.top / "bin").mkdir()
         (self.top / "bin/setpriv").symlink_to(shutil.which("setpriv"))
         self.environment["PATH"] = str(self.top / "bin")
-        self.finish(self.start("init", "shop", "--from", "compose.yaml"), 255, "Docker Compose 2")
+        for text in "services: {web: {image: web}}", '{"services": {}}', "  'services': {}", "services: {":
+            (self.top / "compose.yaml").write_text(text)
+            self.finish(self.start("init", "shop", "--from", "compose.yaml"), 255, "Docker Compose 2")
 
     def test_the_built_in_workload_is_valid_and_may_have_a_checker_too(self):
         self.plan(workload={"name": "register"})
