@@ -129,6 +129,13 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
         self.edit(self.system, "hostname: localhost", "wait: 15s")
         self.assertIn("HTTP status 400 before any fault", self.ordeal(254, *run))
 
+    def test_awaited_health_check_keeps_its_interval(self):
+        self.replace_services({
+            "db": {"command": f"sleep 3; {SERVE}", "healthcheck": {"test": "true", "interval": "10s"}},
+            "web": {"command": f"wget -q -O- db:8080/live || exit 1; {SERVE}",
+                    "depends_on": {"db": {"condition": "service_healthy"}}}})
+        self.run_shop(0, NO_FAULTS)
+
     def test_released_plans_keep_their_verdicts(self):
         for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):
             with self.subTest(name):

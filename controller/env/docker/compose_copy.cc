@@ -177,6 +177,8 @@ class ComposeCopy final : public Cluster {
     std::string container;
     Stage stage = Stage::kCreated;
     std::string health;  ///< why its last health check failed
+    MonotonicTime started;
+    MonotonicTime next_check;  ///< of its health, while the copy starts
     std::optional<EngineStream> output;
     /// Apart from `output`, so that much standard output does not delay the news of a crash.
     std::optional<EngineStream> log;
@@ -350,6 +352,19 @@ class ComposeCopy final : public Cluster {
     return nullptr;
   }
 
+  /// A check that releases other services keeps Docker's pace. An earlier one may pass on the temporary
+  /// server with which a database's image initialises itself.
+  void schedule_check(Member& member) const {
+    const std::string condition = fmt::format("/depends_on/{}/condition", member.component->name);
+    const bool is_awaited = std::ranges::any_of(members_, [&](const Member& other) {
+      return os::text_at(other.service->spec(), condition) == "service_healthy";
+    });
+    const MonotonicTime now = os::monotonic_now();
+    const Duration interval =
+        std::min(member.service->health_interval(now - member.started), start_limit() / 3);
+    member.next_check = is_awaited ? now + interval : now;
+  }
+
   Status advance(Member& member) {
     if (member.stage == Stage::kCreated && awaited_by(member) == nullptr) {
       if (Status started = tell_container(engine_, member.container, "start"); !started.ok())
@@ -359,13 +374,17 @@ class ComposeCopy final : public Cluster {
                          "/containers/" + member.container + "/logs?follow=true&stdout=true&stderr=true");
       std::ofstream(log_of(member, "node")).close();
       member.stage = Stage::kRunning;
+      member.started = os::monotonic_now();
+      schedule_check(member);
     }
     if (member.stage != Stage::kRunning || member.component->is_job) return {};
     if (!member.service->health_command().empty()) {
+      if (os::monotonic_now() < member.next_check) return {};
       Transport transport;
       Async<std::string> check = run_health_check(transport, engine_, member.container, *member.service);
       for (check.resume(); !check.done();) transport.wait(os::monotonic_now() + seconds(1));
       member.health = check.await_resume();
+      schedule_check(member);
     }
     if (member.health.empty()) member.stage = Stage::kHealthy;
     return {};
@@ -373,8 +392,13 @@ class ComposeCopy final : public Cluster {
 
   Status start_in_order() {
     const auto is_up = [](const Member& member) { return member.stage >= Stage::kHealthy; };
-    for (const MonotonicTime end = os::monotonic_now() + start_limit(); os::monotonic_now() < end;
-         ::poll(nullptr, 0, kLookAgainMs)) {
+    // The intervals of a chain of services add up, so the limit counts from the latest start.
+    const MonotonicTime began = os::monotonic_now();
+    const auto end = [&] {
+      return std::max(began, std::ranges::max_element(members_, {}, &Member::started)->started) +
+             start_limit();
+    };
+    for (; os::monotonic_now() < end(); ::poll(nullptr, 0, kLookAgainMs)) {
       for (Member& member : members_) {
         if (Status done = advance(member); !done.ok()) return done;
       }

@@ -128,11 +128,21 @@ std::vector<std::string> Service::health_command() const {
   return {test.begin() + 1, test.end()};
 }
 
-Duration Service::health_timeout() const {
-  const json::value& part = health_part("timeout", "Timeout");
+Duration Service::health_time(const char* own, const char* of_image, Duration usual) const {
+  const json::value& part = health_part(own, of_image);
   const Result<Duration> written = parse_duration(os::text_at(part, ""));
-  const Duration timeout = written.ok() ? *written : nanoseconds(os::number_at(part, ""));
-  return timeout > Duration() ? timeout : seconds(30);
+  const Duration time = written.ok() ? *written : nanoseconds(os::number_at(part, ""));
+  return time > Duration() ? time : usual;
+}
+
+Duration Service::health_timeout() const {
+  return health_time("timeout", "Timeout", seconds(30));
+}
+
+Duration Service::health_interval(Duration age) const {
+  const Duration interval = health_time("interval", "Interval", seconds(30));
+  if (age >= health_time("start_period", "StartPeriod", Duration())) return interval;
+  return health_time("start_interval", "StartInterval", interval);
 }
 
 std::vector<ServiceVolume> Service::volumes() const {
@@ -177,7 +187,7 @@ std::string Service::container_body(const ContainerSpec& base, const std::string
   json::object body = json::parse(create_body(spec)).as_object();
   body["WorkingDir"] = os::text_at(spec_, "/working_dir");
   body["OpenStdin"] = os::flag_at(spec_, "/stdin_open") || os::flag_at(spec_, "/tty");
-  // The controller runs the check itself, without waiting for its interval.
+  // The controller runs the check itself, so that it sees a recovery at once.
   body["Healthcheck"] = json::object{{"Test", json::array{"NONE"}}};
   json::object& host = body["HostConfig"].as_object();
   for (const auto& [name, pointer] : {std::pair("CapAdd", "/cap_add"),

@@ -32,6 +32,8 @@ class Service {
   /// Empty: it has no health check.
   [[nodiscard]] std::vector<std::string> health_command() const;
   [[nodiscard]] Duration health_timeout() const;
+  /// The time until the next health check of a container that started `age` ago, and is not healthy yet.
+  [[nodiscard]] Duration health_interval(Duration age) const;
   /// Those that are likeliest to hold its data come first. They include the volumes that its image declares.
   [[nodiscard]] std::vector<ServiceVolume> volumes() const;
 
@@ -47,6 +49,7 @@ class Service {
 
  private:
   [[nodiscard]] const boost::json::value& health_part(const char* own, const char* of_image) const;
+  [[nodiscard]] Duration health_time(const char* own, const char* of_image, Duration usual) const;
 
   std::string name_;
   boost::json::value spec_;
