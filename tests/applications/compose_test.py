@@ -136,6 +136,50 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
                     "depends_on": {"db": {"condition": "service_healthy"}}}})
         self.run_shop(0, NO_FAULTS)
 
+    def check_same_as_compose(self, script, web, others=None, **top):
+        """The script must print the same in the copy as under Compose. Returns the output of the run."""
+        command = f"set -e; seen=$({script}); echo seen $seen; {SERVE}"
+        self.replace_services({"web": {**web, "command": command}, **(others or {})}, **top)
+        said = self.ordeal(0, *self.run_arguments(NO_FAULTS), "--verbose")
+        self.addCleanup(self.compose, "down", "--volumes", "--timeout=0")
+        self.compose("up", "--detach")
+        wait_for(lambda: "seen" in self.compose("logs", "web"), "the script")
+        self.assertIn(self.compose("logs", "--no-log-prefix", "web"), self.stored("nodes/node-web-1.log"))
+        return said
+
+    def test_nested_mounts_and_secret_files_are_as_with_compose(self):
+        (self.folder / "site/public").mkdir(parents=True)
+        (self.folder / "site/file").write_text("old")
+        (self.folder / "link").symlink_to("site/public")
+        (self.folder / "key").touch(mode=0o400)
+        shutil.chown(self.folder / "key", 1000, 77)
+        self.check_same_as_compose(
+            "cat /public/page /file && stat -c %a:%u:%g /run/secrets/key /absent",
+            {"volumes": ["./link:/public", "./site/file:/file", "./site/not/there:/absent"],
+             "secrets": ["key"], "depends_on": {"builder": {"condition": "service_completed_successfully"}}},
+            {"builder": {"user": "0", "volumes": ["./site:/site"],
+                         "command": "echo built | tee /site/public/page /site/file"}},
+            secrets={"key": {"file": "key"}})
+
+    def test_bind_mount_can_start_empty(self):
+        (self.folder / "app/live").mkdir()
+        (self.folder / "app/live/rows").touch()
+        shutil.chown(self.folder / "app/live", 1000)
+        self.replace_services({"web": {
+            "volumes": ["./app:/code:ro", "./app/live:/data"],
+            "command": "set -e; mkdir /data/rows; ls /code/live/rows /code/web.py; "
+                       "python3 -c 'import os, time\nlog = open(\"/data/log\", \"w\")\n"
+                       f"while True: os.fsync(log); time.sleep(0.1)' & {SERVE}"}})
+        dry_run = "run", "--system", "shop", "--dry-run", "--verbose"
+        self.assertIn(f"starts from a copy of {self.folder}/app/live.", self.ordeal(0, *dry_run))
+        self.edit(self.system, "entry:", "leave_out: [../app/live]\nentry:")
+        self.assertNotIn("starts from", self.ordeal(0, *dry_run))
+        self.run_shop(0, NO_FAULTS
+                      + "faults: {events: [{at: 1s, for: 1s, fault: disk, shape: slow, target: web}]}\n")
+        self.assertTrue((self.folder / "app/live/rows").is_file())
+        self.edit(self.system, "../app/live", "../chart")
+        self.assertIn("not a folder in a bind mount", self.ordeal(254, *dry_run))
+
     def test_released_plans_keep_their_verdicts(self):
         for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):
             with self.subTest(name):

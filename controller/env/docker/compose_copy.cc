@@ -258,13 +258,14 @@ class ComposeCopy final : public Cluster {
     ServiceFiles volumes(engine_, run_, labels(), agent_image_, os::read_json(application_.shared));
     const Result<Mount> programs = volumes.programs(options_.programs);
     if (!programs.ok()) return programs.error();
+    for (const auto& [name, service] : services_) volumes.add_bind_sources(service);
     std::vector<Healthy> agents;
     for (Member& member : members_) {
       Result<std::vector<Mount>> mounts = volumes.mounts_of(*member.service);
       if (!mounts.ok()) return mounts.error();
       const Result<Mount> state = volumes.state();
       if (!state.ok()) return state.error();
-      Status done = start_agent(member, *state, *mounts);
+      Status done = start_agent(member, *state, *mounts, volumes);
       mounts->insert(mounts->end(), {*state, *programs});
       if (done.ok()) done = create_node(member, *mounts);
       if (!done.ok())
@@ -291,9 +292,10 @@ class ComposeCopy final : public Cluster {
     return aliases;
   }
 
-  Status start_agent(Member& member, const Mount& state, const std::vector<Mount>& mounts) {
-    const auto data = std::ranges::find_if(mounts, [](const Mount& mount) {
-      return !mount.read_only && !mount.source.starts_with('/') && is_data_path(mount.target);
+  Status start_agent(Member& member, const Mount& state, const std::vector<Mount>& mounts,
+                     const ServiceFiles& files) {
+    const auto data = std::ranges::find_if(mounts, [&](const Mount& mount) {
+      return !mount.read_only && !files.is_file(mount) && is_data_path(mount.target);
     });
     if (data != mounts.end()) member.site.data_folder = data->target;
     ContainerSpec spec = agent_container(
@@ -305,7 +307,8 @@ class ComposeCopy final : public Cluster {
     std::ranges::copy(confinement_flags(allowed), std::back_inserter(spec.command));
     spec.mounts.push_back(state);
     if (data != mounts.end())
-      spec.mounts.push_back({data->source, data->target, false, /*stays_empty=*/true});
+      spec.mounts.push_back(
+          {data->source, data->target, false, /*stays_empty=*/!data->source.starts_with('/')});
     spec.network = run_;
     spec.address = member.site.self.ipv4;
     auto id = create_container(engine_, spec.name,
@@ -522,11 +525,12 @@ Result<FaultSupport> examine_compose_copy(const Application& application, const 
   const Result<Engine> engine = Engine::find();
   if (!support.ok() || !engine.ok()) return support;
   std::set<std::string> absent;
+  const RealPaths emptied = emptied_folders(os::read_json(application.shared));
   for (const Component& component : application.components) {
     if (component.image.empty() || !look_at_image(*engine, component.image).ok())
       absent.insert(component.name);
     for (const ServiceVolume& volume : Service(component.name, os::read_json(component.spec), {}).volumes()) {
-      if (Status small = volume.source.starts_with('/') ? check_copy_size(volume.source) : Status();
+      if (Status small = volume.source.starts_with('/') ? check_copy_size(volume.source, emptied) : Status();
           !small.ok())
         return small.error();
     }

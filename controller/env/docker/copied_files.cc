@@ -28,16 +28,18 @@ bool is_stored_run(const fs::path& folder) {
 }
 
 /// `source` itself comes first. It must not be a link.
-Status walk_copy(const fs::path& source, const std::function<Status(const fs::path&)>& visit) {
+Status walk_copy(const fs::path& source, const RealPaths& emptied,
+                 const std::function<Status(const fs::path&)>& visit) {
   Status done = visit(source);
   std::error_code error;
-  if (!done.ok() || !fs::is_directory(source, error)) return done;
+  if (!done.ok() || emptied.contains(source) || !fs::is_directory(source, error)) return done;
   for (fs::recursive_directory_iterator at(source, error), end; done.ok() && !error && at != end;
        at.increment(error)) {
     if (std::error_code gone; at->is_directory(gone) && is_stored_run(at->path())) {
       at.disable_recursion_pending();
     } else {
       done = visit(at->path());
+      if (emptied.contains(at->path())) at.disable_recursion_pending();
     }
   }
   if (!error) return done;
@@ -48,18 +50,18 @@ Status walk_copy(const fs::path& source, const std::function<Status(const fs::pa
 
 }  // namespace
 
-Status check_copy_size(const fs::path& source) {
+Status check_copy_size(const fs::path& source, const RealPaths& emptied) {
   std::error_code missing;
   const fs::path real = fs::canonical(source, missing);
   if (missing) return {};
   std::uint64_t bytes = 0;
-  return walk_copy(real, [&](const fs::path& path) -> Status {
+  return walk_copy(real, emptied, [&](const fs::path& path) -> Status {
     if (struct stat facts{}; ::lstat(path.c_str(), &facts) == 0 && S_ISREG(facts.st_mode))
       bytes += static_cast<std::uint64_t>(facts.st_size);
     if (bytes <= kCopiedBytesMax) return {};
     return invalid_argument(
         fmt::format("the bind mount {} holds more than {} MiB, which is the limit for its copy. "
-                    "Mount less, or use a volume",
+                    "Mount less, use a volume, or list a folder under `leave_out` in system.yaml",
                     terminal_text(source.string(), PATH_MAX), kCopiedBytesMax >> 20U));
   });
 }
@@ -97,12 +99,12 @@ Status CopiedFiles::add_one(const fs::path& source, const std::string& path) {
   return {};
 }
 
-Status CopiedFiles::add_copy(const fs::path& source, const std::string& path) {
+Status CopiedFiles::add_copy(const fs::path& source, const std::string& path, const RealPaths& emptied) {
   std::error_code missing;
   const fs::path real = fs::canonical(source, missing);
   if (missing) return {};
-  if (Status small = check_copy_size(real); !small.ok()) return small;
-  return walk_copy(real, [&](const fs::path& each) {
+  if (Status small = check_copy_size(real, emptied); !small.ok()) return small;
+  return walk_copy(real, emptied, [&](const fs::path& each) {
     return add_one(each, each == real ? path : (path / each.lexically_relative(real)).string());
   });
 }

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <set>
 #include <string>
 
 namespace ordeal::env::docker {
@@ -15,8 +16,11 @@ namespace ordeal::env::docker {
 /// Of what one bind mount holds.
 inline constexpr std::uint64_t kCopiedBytesMax = std::uint64_t{512} << 20U;
 
+/// Without links in them. A folder comes before what is in it.
+using RealPaths = std::set<std::filesystem::path>;
+
 /// kInvalidArgument: the file or folder is too large to be copied. One that is missing is fine.
-[[nodiscard]] Status check_copy_size(const std::filesystem::path& source);
+[[nodiscard]] Status check_copy_size(const std::filesystem::path& source, const RealPaths& emptied);
 
 /// A tar archive. Paths in it are absolute.
 class CopiedFiles {
@@ -29,7 +33,9 @@ class CopiedFiles {
   void add_folder(const std::string& path, const Owner& owner);
   void add_file(const std::string& path, const std::string& content, const Owner& owner);
   /// A file, or a folder with all below it, with its owners and modes. Sockets and stored runs are left out.
-  [[nodiscard]] Status add_copy(const std::filesystem::path& source, const std::string& path);
+  /// So is the content of the folders in `emptied`.
+  [[nodiscard]] Status add_copy(const std::filesystem::path& source, const std::string& path,
+                                const RealPaths& emptied);
 
   /// Unpacks it in a container, which need not run, and in its volumes. Nothing can be added afterwards.
   [[nodiscard]] Status send(const Engine& engine, const std::string& container);

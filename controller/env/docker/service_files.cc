@@ -8,10 +8,13 @@
 #include <fmt/format.h>
 #include <boost/json.hpp>
 
+#include <algorithm>
 #include <cstdlib>
 
 namespace ordeal::env::docker {
 namespace {
+
+namespace fs = std::filesystem;
 
 constexpr const char* kFilled = "/filled";
 constexpr const char* kFilledFile = "/filled/file";
@@ -22,7 +25,24 @@ std::int64_t number_in_base(const boost::json::value& use, const char* pointer, 
   return part.is_string() ? std::strtoll(part.get_string().c_str(), nullptr, base) : os::number_at(part, "");
 }
 
+fs::path real_source(const fs::path& source) {
+  std::error_code error;
+  const fs::path real = fs::weakly_canonical(source, error);
+  return ((error ? source : real) / "").parent_path();
+}
+
+bool lies_below(const fs::path& path, const fs::path& folder) {
+  return path.native().starts_with(folder.native() + "/");
+}
+
 }  // namespace
+
+RealPaths emptied_folders(const boost::json::value& model) {
+  RealPaths folders;
+  for (const boost::json::value& folder : os::list_at(model, "/x-emptied"))
+    folders.insert(real_source(os::text_at(folder, "")));
+  return folders;
+}
 
 Result<std::string> ServiceFiles::make_volume(const std::function<Status(CopiedFiles&)>& fill) {
   std::string name = fmt::format("{}-{}", run_, ++made_);
@@ -66,25 +86,60 @@ Result<Mount> ServiceFiles::state() {
   return Mount{*volume, kCopyState};
 }
 
-Result<std::string> ServiceFiles::make_file(const std::function<Status(CopiedFiles&)>& fill) {
-  const Result<std::string> name = make_volume(fill);
-  const Result<std::string> facts = name.ok() ? engine_.ask("GET", "/volumes/" + *name) : name;
+Result<std::string> ServiceFiles::path_in(const Result<std::string>& volume, const std::string& name) const {
+  const Result<std::string> facts = volume.ok() ? engine_.ask("GET", "/volumes/" + *volume) : volume;
   if (!facts.ok()) return facts.error();
-  return os::text_at(os::read_json(*facts), "/Mountpoint") + "/file";
+  return os::text_at(os::read_json(*facts), "/Mountpoint") + "/" + name;
+}
+
+Result<std::string> ServiceFiles::make_file(const std::function<Status(CopiedFiles&)>& fill) {
+  Result<std::string> path = path_in(make_volume(fill), "file");
+  if (path.ok()) files_.insert(*path);
+  return path;
+}
+
+void ServiceFiles::add_bind_sources(const Service& service) {
+  for (const ServiceVolume& volume : service.volumes()) {
+    if (volume.source.starts_with('/')) bound_.insert(real_source(volume.source));
+  }
+}
+
+Status ServiceFiles::copy_folder(const fs::path& folder, CopiedFiles& files) const {
+  const RealPaths emptied = emptied_folders(model_);
+  Status done = files.add_copy(folder, kFilled, emptied);
+  // Whatever another mount names must be in the copy.
+  for (const fs::path& inner : bound_) {
+    if (!done.ok() || !lies_below(inner, folder)) continue;
+    const std::string path = kFilled / inner.lexically_relative(folder);
+    if (std::error_code missing; !fs::exists(inner, missing)) {
+      files.add_folder(path, {0755});
+    } else if (std::ranges::any_of(emptied, [&](const fs::path& top) { return lies_below(inner, top); })) {
+      done = files.add_copy(inner, path, emptied);
+    }
+  }
+  return done;
+}
+
+Result<std::string> ServiceFiles::copy_of(const fs::path& source) {
+  std::error_code missing;
+  const bool is_folder = !fs::exists(source, missing) || fs::is_directory(source, missing);
+  const auto outer =
+      std::ranges::find_if(bound_, [&](const fs::path& top) { return lies_below(source, top); });
+  if (outer != bound_.end() && bound_.contains(source)) {
+    Result<std::string> path = path_in(volume_of(*outer), source.lexically_relative(*outer));
+    if (path.ok() && !is_folder) files_.insert(*path);
+    return path;
+  }
+  if (is_folder) return make_volume([&](CopiedFiles& files) { return copy_folder(source, files); });
+  return make_file([&](CopiedFiles& files) { return files.add_copy(source, kFilledFile, {}); });
 }
 
 Result<std::string> ServiceFiles::volume_of(const std::string& source) {
-  if (const auto known = volumes_.find(source); known != volumes_.end()) return known->second;
-  std::error_code missing;
-  const bool is_file = source.starts_with('/') && std::filesystem::exists(source, missing) &&
-                       !std::filesystem::is_directory(source, missing);
-  const auto copy = [&](CopiedFiles& files) {
-    return files.add_copy(source, is_file ? kFilledFile : kFilled);
-  };
-  Result<std::string> volume = is_file                   ? make_file(copy)
-                               : source.starts_with('/') ? make_volume(copy)
-                                                         : make_volume(nullptr);
-  if (volume.ok() && !source.empty()) volumes_[source] = *volume;
+  const bool is_bound = source.starts_with('/');
+  const std::string key = is_bound ? real_source(source).string() : source;
+  if (const auto known = volumes_.find(key); known != volumes_.end()) return known->second;
+  Result<std::string> volume = is_bound ? copy_of(key) : make_volume(nullptr);
+  if (volume.ok() && !key.empty()) volumes_[key] = *volume;
   return volume;
 }
 
@@ -101,12 +156,10 @@ Status ServiceFiles::add_secrets(const Service& service, const std::string& kind
     if (!content.ok())
       return invalid_argument(fmt::format("{} of the compose file: {}", kind, content.error().message));
     const auto mode = static_cast<std::uint32_t>(number_in_base(use, "/mode", 8));
-    // Compose mounts a file, and then ignores the mode and the owner.
-    const CopiedFiles::Owner owner =
-        file.empty() ? CopiedFiles::Owner{mode == 0 ? 0444 : mode, number_in_base(use, "/uid", 10),
-                                          number_in_base(use, "/gid", 10)}
-                     : CopiedFiles::Owner{0555};
-    const Result<std::string> copy = make_file([&](CopiedFiles& files) {
+    const CopiedFiles::Owner owner{mode == 0 ? 0444 : mode, number_in_base(use, "/uid", 10),
+                                   number_in_base(use, "/gid", 10)};
+    // Compose mounts a file, which therefore keeps its own mode and owner.
+    const Result<std::string> copy = !file.empty() ? volume_of(file) : make_file([&](CopiedFiles& files) {
       files.add_file(kFilledFile, *content, owner);
       return Status();
     });

@@ -18,6 +18,7 @@
 #include <filesystem>
 #include <optional>
 #include <regex>
+#include <set>
 
 namespace ordeal::env {
 namespace {
@@ -79,6 +80,13 @@ std::string why_not_copied(const std::filesystem::path& source) {
   return is_machines && source != "/dev/null" ? "a part of this machine itself" : "";
 }
 
+/// Without links, and with a slash at the end.
+std::string real_folder(const std::filesystem::path& path) {
+  std::error_code error;
+  const std::filesystem::path real = std::filesystem::weakly_canonical(path, error);
+  return (error ? path : real) / "";
+}
+
 class ComposeReader {
  public:
   ComposeReader(json::value model, const ApplicationSource& source)
@@ -94,7 +102,7 @@ class ComposeReader {
   Result<Application> read() && {
     for (const auto& [key, names] : {std::pair("jobs", &source_.jobs), {"leave_out", &source_.left_out}}) {
       for (const std::string& name : *names) {
-        if (!services().contains(name))
+        if (!services().contains(name) && !(names == &source_.left_out && name.starts_with('/')))
           return invalid_argument(fmt::format("`{}` in system.yaml has '{}', which is not a service of {}",
                                               key, terminal_text(name),
                                               terminal_text(source_.paths.front(), PATH_MAX)));
@@ -104,6 +112,8 @@ class ComposeReader {
       if (std::ranges::count(source_.left_out, std::string(service.key())) == 0)
         add_service(service.key(), service.value());
     }
+    if (Status emptied = empty_folders(); !emptied.ok()) return emptied.error();
+    note_starting_files();
     application_.refusal = refusal_text(refusals_);
     for (const auto& secret : os::object_at(model_, "/secrets"))
       keep_secret(os::text_at(secret.value(), "/file"));
@@ -216,10 +226,47 @@ class ComposeReader {
   void check_bind_mounts(const std::string& name, const json::value& service) {
     for (const json::value& mount : os::list_at(service, "/volumes")) {
       const std::string source = os::text_at(mount, "/source");
-      const std::string what = os::text_at(mount, "/type") == "bind" ? why_not_copied(source) : "";
+      if (os::text_at(mount, "/type") != "bind") continue;
+      bound_.insert(real_folder(source));
+      if (!os::flag_at(mount, "/read_only")) writable_.insert(real_folder(source));
+      const std::string what = why_not_copied(source);
       if (!what.empty())
         refuse(name, path_of_volume(name, os::text_at(mount, "/target")),
                fmt::format("mounts {}, {}", source, what));
+    }
+  }
+
+  /// Those that `leave_out` names by their paths.
+  Status empty_folders() {
+    json::array emptied;
+    for (const std::string& path : source_.left_out) {
+      if (!path.starts_with('/')) continue;
+      const std::string folder = real_folder(path);
+      const auto holds_it = [&](const std::string& top) { return folder.starts_with(top); };
+      if (std::error_code missing;
+          std::ranges::none_of(bound_, holds_it) || std::filesystem::is_regular_file(path, missing))
+        return invalid_argument(
+            fmt::format("`leave_out` in system.yaml has {}, which is not a folder in a bind mount. Paths "
+                        "start in the system's folder",
+                        terminal_text(path, PATH_MAX)));
+      writable_.erase(folder);
+      emptied.emplace_back(path);
+    }
+    model_.as_object()["x-emptied"] = std::move(emptied);
+    return {};
+  }
+
+  /// They may be the live data of the user's own deployment.
+  void note_starting_files() {
+    for (const std::filesystem::path source : writable_) {
+      std::error_code missing;
+      if (std::filesystem::is_empty(source.parent_path(), missing) || missing) continue;
+      application_.notes.push_back(
+          fmt::format("a writable bind mount starts from a copy of {}{}",
+                      terminal_text(source.parent_path().string(), PATH_MAX),
+                      std::filesystem::is_directory(source, missing)
+                          ? ". To start it empty, list that path under `leave_out` in system.yaml"
+                          : ""));
     }
   }
 
@@ -275,6 +322,8 @@ class ComposeReader {
   const ApplicationSource& source_;
   std::vector<YamlNode> files_;
   std::vector<std::string> refusals_;
+  std::set<std::string> bound_;     ///< the sources of bind mounts, as of real_folder
+  std::set<std::string> writable_;  ///< those that a service may change, and that do not start empty
   Application application_;
 };
 

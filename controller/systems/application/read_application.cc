@@ -86,6 +86,11 @@ Result<Application> read_application(ApplicationSource source, const std::string
   Status found = make_absolute(source.paths, folder);
   if (found.ok()) found = make_absolute(source.values, folder);
   if (!found.ok()) return found.error();
+  for (std::string& part : source.left_out) {
+    std::error_code ignored;  // Ignored: the reader then refuses the name.
+    if (source.kind == ApplicationSource::Kind::kCompose && part.find('/') != std::string::npos)
+      part = std::filesystem::weakly_canonical(std::filesystem::path(folder) / part, ignored);
+  }
   Result<Application> application = read_for(source, name, kExampleNamespace);
   if (application.ok() && source.kind != ApplicationSource::Kind::kCompose)
     application->for_namespace = [source, name](const std::string& space) {
