@@ -2,7 +2,7 @@ add_subdirectory(http)
 
 ordeal_library(systems
   HEADERS catalog.h holder_process.h holders.h secrets.h system_under_test.h
-          application/compose_file.h application/kubernetes_objects.h application/read_application.h
+          application/compose_file.h application/compose_keys.h application/kubernetes_objects.h application/read_application.h
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h external/system_plan.h
@@ -19,7 +19,7 @@ ordeal_library(systems
           external/interactive_workload.cc external/line_program.cc external/log_checker.cc external/program_model.cc external/node_task.cc external/role_keys.cc external/system_programs.cc
           external/application_keys.cc external/system_components.cc maelstrom/maelstrom_system.cc
           application/compose_file.cc application/kubernetes_objects.cc application/kubernetes_rules.cc
-          application/read_application.cc
+          application/compose_keys.cc application/read_application.cc
   DEPS ordeal::common ordeal::env_pipes ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::checker_driver ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::os_ed25519 ordeal::os_sha256
                ordeal::os_json ordeal::workloads ordeal::yaml Boost::json)

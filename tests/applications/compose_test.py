@@ -1,6 +1,7 @@
 """The example shop from its compose file. Run it in `with docker`. The variable ORDEAL names the program."""
 
 import json
+import os
 import shutil
 import subprocess
 import unittest
@@ -179,6 +180,26 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
         self.assertTrue((self.folder / "app/live/rows").is_file())
         self.edit(self.system, "../app/live", "../chart")
         self.assertIn("not a folder in a bind mount", self.ordeal(254, *dry_run))
+
+    def test_honoured_keys_are_as_with_compose(self):
+        limits = ("cpu.max memory.max memory.swap.max pids.max cpu/cpu.cfs_*_us pids/pids.max "
+                  "memory/memory.limit_in_bytes memory/memory.memsw.limit_in_bytes")  # of cgroup v2 and v1
+        said = self.check_same_as_compose(
+            "id; pwd; hostname; echo $WORD; ulimit -n; ls /app; stat -c %a /scratch; df /scratch /dev/shm; "
+            "grep -E 'CapBnd|NoNewPrivs|Cpus_allowed_list' /proc/self/status; grep other /etc/hosts; "
+            "cat /proc/sys/net/core/somaxconn; touch /data/x 2>&1 || true; "
+            f"cd /sys/fs/cgroup; cat {limits} 2>&1 || true",
+            {"user": "4321:77", "group_add": ["88"], "working_dir": "/usr", "hostname": "front",
+             "environment": {"WORD": "quince"}, "ulimits": {"nofile": 777}, "shm_size": "9m",
+             "cap_drop": ["ALL"], "cap_add": ["CHOWN"], "security_opt": ["no-new-privileges"],
+             "extra_hosts": ["other:127.0.0.9"], "sysctls": {"net.core.somaxconn": 99},
+             "cpuset": str(min(os.sched_getaffinity(0))), "cpu_quota": 40000, "cpu_period": 50000,
+             "mem_limit": "100m", "memswap_limit": "150m", "pids_limit": 90, "read_only": True,
+             "tmpfs": ["/tmp"], "dns": ["127.0.0.1"], "runtime": "runc",
+             "volumes": ["blank:/app:nocopy",
+                         {"type": "tmpfs", "target": "/scratch", "tmpfs": {"mode": 0o715, "size": "2m"}}]},
+            volumes={"blank": {}})
+        self.assertIn("web runs without `dns`, `runtime`\n", said)
 
     def test_released_plans_keep_their_verdicts(self):
         for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):

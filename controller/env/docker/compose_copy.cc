@@ -546,8 +546,14 @@ Result<FaultSupport> examine_compose_copy(const Application& application, const 
 }
 
 Result<std::unique_ptr<Cluster>> start_compose_copy(ClusterOptions options, Engine engine) {
+  const std::vector<std::string> notes = options.system.application->notes;
   auto cluster = std::make_unique<ComposeCopy>(std::move(options), std::move(engine));
-  if (Status status = cluster->set_up(); !status.ok()) return status.error();
+  if (Status status = cluster->set_up(); !status.ok()) {
+    Error error = status.error();
+    // What the copy lacks may be the cause.
+    for (const std::string& note : notes) error.message += "\nnote: " + note;
+    return error;
+  }
   return std::unique_ptr<Cluster>(std::move(cluster));
 }
 

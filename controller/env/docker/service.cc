@@ -5,6 +5,7 @@
 #include "os/json.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <boost/json.hpp>
 
 #include <algorithm>
@@ -54,8 +55,13 @@ json::object tmpfs_of(const json::value& spec) {
   }
   for (const json::value& mount : os::list_at(spec, "/volumes")) {
     if (os::text_at(mount, "/type") != "tmpfs") continue;
-    const double bytes = quantity_at(mount, "/tmpfs/size");
-    folders[os::text_at(mount, "/target")] = bytes > 0 ? fmt::format("size={:.0f}", bytes) : "";
+    std::vector<std::string> options;
+    if (const double bytes = quantity_at(mount, "/tmpfs/size"); bytes > 0)
+      options.push_back(fmt::format("size={:.0f}", bytes));
+    if (const std::int64_t mode = os::number_at(mount, "/tmpfs/mode"); mode > 0)
+      options.push_back(fmt::format("mode={:o}", mode));
+    if (os::flag_at(mount, "/read_only")) options.emplace_back("ro");
+    folders[os::text_at(mount, "/target")] = fmt::format("{}", fmt::join(options, ","));
   }
   return folders;
 }
@@ -79,6 +85,10 @@ void add_limits(const json::value& spec, json::object& host) {
   limit("NanoCpus", 1e9, {"/cpus", "/deploy/resources/limits/cpus"});
   limit("PidsLimit", 1, {"/pids_limit", "/deploy/resources/limits/pids"});
   limit("ShmSize", 1, {"/shm_size"});
+  limit("CpuPeriod", 1, {"/cpu_period"});
+  limit("CpuQuota", 1, {"/cpu_quota"});
+  host["CpusetCpus"] = os::text_at(spec, "/cpuset");
+  host["MemorySwap"] = static_cast<std::int64_t>(quantity_at(spec, "/memswap_limit"));  // -1: no limit
   host["Ulimits"] = ulimits_of(spec);
 }
 
@@ -150,7 +160,7 @@ std::vector<ServiceVolume> Service::volumes() const {
   for (const json::value& mount : os::list_at(spec_, "/volumes")) {
     if (os::text_at(mount, "/type") != "tmpfs")
       volumes.push_back({os::text_at(mount, "/source"), clean_path(os::text_at(mount, "/target")),
-                         os::flag_at(mount, "/read_only")});
+                         os::flag_at(mount, "/read_only"), os::flag_at(mount, "/volume/nocopy")});
   }
   const json::object tmpfs = tmpfs_of(spec_);
   std::vector<std::string> declared;

@@ -17,6 +17,7 @@ struct ServiceVolume {
   std::string source;
   std::string target;
   bool read_only = false;
+  bool no_copy = false;  ///< it is not filled from the image
 };
 
 class Service {

@@ -176,8 +176,9 @@ Result<std::vector<Mount>> ServiceFiles::mounts_of(const Service& service) {
     const auto volume = volume_of(wanted.source);
     if (!volume.ok()) return volume.error();
     // Docker fills an empty volume from the image, but not a bind mount.
-    mounts.push_back({*volume, wanted.target, wanted.read_only,
-                      /*stays_empty=*/wanted.source.starts_with('/') && !volume->starts_with('/')});
+    mounts.push_back(
+        {*volume, wanted.target, wanted.read_only,
+         /*stays_empty=*/(wanted.no_copy || wanted.source.starts_with('/')) && !volume->starts_with('/')});
   }
   for (const char* kind : {"secrets", "configs"}) {
     if (Status added = add_secrets(service, kind, mounts); !added.ok()) return added.error();

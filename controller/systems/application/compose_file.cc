@@ -4,6 +4,7 @@
 #include "common/user_text.h"
 #include "common/yaml/document.h"
 #include "controller/plan/yaml_tree.h"
+#include "controller/systems/application/compose_keys.h"
 #include "controller/systems/application/read_application.h"
 #include "os/files.h"
 #include "os/json.h"
@@ -184,30 +185,17 @@ class ComposeReader {
     component.spec = json::serialize(service);
     find_service_port(service, component);
     const std::size_t refused = refusals_.size();
+    const UnhonouredKeys keys = find_unhonoured_keys(service);
+    for (const auto& [key, what] : keys.refused) refuse(name, key, what);
     check_privileges(name, service);
     check_bind_mounts(name, service);
     if (refusals_.size() > refused && !component.is_depended_on) application_.dispensable.insert(name);
     check_files(name, service);
-    note_differences(name, service);
+    note_differences(name, service, keys.left_out);
     application_.components.push_back(std::move(component));
   }
 
   void check_privileges(const std::string& name, const json::value& service) {
-    const auto has = [&](const std::string& pointer) {
-      const json::value& part = os::part_at(service, pointer);
-      return !part.is_null() && part != json::value(false) && part != json::value(json::array());
-    };
-    for (const auto& [key, what] : {std::pair("privileged", "is privileged"),
-                                    {"devices", "uses devices of this machine"},
-                                    {"device_cgroup_rules", "uses devices of this machine"},
-                                    {"gpus", "uses devices of this machine"},
-                                    {"use_api_socket", "uses the engine's socket"},
-                                    {"volumes_from", "takes the volumes of another container"},
-                                    {"provider", "is not a container"}}) {
-      if (has(fmt::format("/{}", key))) refuse(name, key, what);
-    }
-    if (has("/deploy/resources/reservations/devices"))
-      refuse(name, "deploy.resources.reservations.devices", "uses devices of this machine");
     for (const char* key : {"network_mode", "pid", "ipc", "uts", "userns_mode", "cgroup"}) {
       const std::string mode = os::text_at(service, fmt::format("/{}", key));
       if (mode == "host")
@@ -303,19 +291,17 @@ class ComposeReader {
     }
   }
 
-  void note_differences(const std::string& name, const json::value& service) {
+  void note_differences(const std::string& name, const json::value& service,
+                        const std::set<std::string>& left_out) {
     const auto note = [&](std::string_view what) {
       application_.notes.push_back(fmt::format("{} {}", name, what));
     };
     for (const auto& network : os::object_at(service, "/networks")) {
-      if (!os::text_at(network.value(), "/ipv4_address").empty()) note("does not get its fixed address");
       if (os::flag_at(model_, fmt::format("/networks/{}/external", std::string(network.key()))))
         note(fmt::format("does not join the external network {}", terminal_text(network.key())));
     }
-    for (const char* hook : {"post_start", "pre_stop"}) {
-      if (!os::list_at(service, fmt::format("/{}", hook)).empty())
-        note(fmt::format("runs without its {} hook", hook));
-    }
+    if (!left_out.empty())
+      note(terminal_text(fmt::format("runs without `{}`", fmt::join(left_out, "`, `")), PATH_MAX));
   }
 
   json::value model_;

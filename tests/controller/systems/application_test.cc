@@ -68,6 +68,16 @@ TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {
   EXPECT_EQ(web.path, "/up");
 }
 
+TEST(ComposeFile, NamesEachKeyThatItLeavesOut) {
+  const Application shop = of_services(R"(
+      "a": {"build": {"context": ".", "ssh": ["default"]}, "network_mode": "none", "of_tomorrow": 1},
+      "b": {"depends_on": {"a": {"required": false}}, "volumes": [{"type": "tmpfs", "consistency": "x"}]},
+      "c": {"depends_on": {"a": {"required": true}}, "tty": false, "dns": [], "deploy": {"placement": {}},
+            "networks": {"default": null}, "environment": {"dns": "x"}, "x-own": 1})");
+  EXPECT_THAT(shop.notes, ElementsAre("a runs without `build.ssh`, `network_mode`, `of_tomorrow`",
+                                      "b runs without `depends_on.*.required`, `volumes.consistency`"));
+}
+
 TEST(ComposeFile, RefusesWhatCannotBeIsolated) {
   const auto mount = [](const std::string& type, const std::string& source) {
     return R"("volumes": [{"type": ")" + type + R"(", "target": "/x", "source": ")" + source + R"("}])";
