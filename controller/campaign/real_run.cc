@@ -30,11 +30,13 @@
 #include "os/files.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 namespace ordeal::campaign {
@@ -101,6 +103,29 @@ std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup
       components.back().restarts += seen.restarts.contains(node) ? seen.restarts.at(node) : 0;
   }
   return components;
+}
+
+/// Which components the load can have reached. Empty: there are only entries.
+std::string reach_text(const std::vector<report::ComponentInfo>& components) {
+  std::set<std::string> called;
+  for (std::size_t hop = 0; hop < components.size(); ++hop) {
+    for (const report::ComponentInfo& each : components) {
+      if (each.is_entry || called.contains(each.name))
+        called.insert(each.connects_to.begin(), each.connects_to.end());
+    }
+  }
+  std::vector<std::string> reached;
+  std::vector<std::string> others;
+  for (const report::ComponentInfo& each : components) {
+    if (!each.is_entry) (called.contains(each.name) ? reached : others).push_back(each.name);
+  }
+  if (!reached.empty())
+    return fmt::format("connections led from the entry to {}{}{}", fmt::join(reached, ", "),
+                       others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "));
+  if (others.empty()) return {};
+  return fmt::format(
+      "no connection was seen from the entry to {}. Send requests that use more than the entry",
+      fmt::join(others, ", "));
 }
 
 class Campaign {
@@ -308,6 +333,9 @@ class Campaign {
   }
 
   Result<RunResult> judge() {
+    if (const std::string reach = reach_text(components_of(options_.plan, summary_.application));
+        !reach.empty())
+      observer_.note(NoteKind::kCleanup, reach);
     observer_.checking(recorder_->events());
     report::ReportInput input;
     input.plan_text = print_plan(options_.plan);

@@ -201,6 +201,12 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
             volumes={"blank": {}})
         self.assertIn("web runs without `dns`, `runtime`\n", said)
 
+    def test_run_says_which_components_the_entry_reached(self):
+        self.replace_services({"db": {}, "idle": {}, "web": {
+            "command": f"while sleep 0.2; do sleep 1 | nc db 8080; done & {SERVE}"}})
+        said = self.ordeal(0, *self.run_arguments(NO_FAULTS), "--verbose")
+        self.assertIn("from the entry to db. None was seen to idle", said)
+
     def test_released_plans_keep_their_verdicts(self):
         for name, anomalies in ("healthy", []), ("unhealthy", ["unhealthy"]), ("looping", ["unhealthy"]):
             with self.subTest(name):
