@@ -32,7 +32,7 @@ fs::path real_source(const fs::path& source) {
 }
 
 bool lies_below(const fs::path& path, const fs::path& folder) {
-  return path.native().starts_with(folder.native() + "/");
+  return path.native() != folder.native() && path.native().starts_with((folder / "").native());
 }
 
 }  // namespace
@@ -123,13 +123,6 @@ Status ServiceFiles::copy_folder(const fs::path& folder, CopiedFiles& files) con
 Result<std::string> ServiceFiles::copy_of(const fs::path& source) {
   std::error_code missing;
   const bool is_folder = !fs::exists(source, missing) || fs::is_directory(source, missing);
-  const auto outer =
-      std::ranges::find_if(bound_, [&](const fs::path& top) { return lies_below(source, top); });
-  if (outer != bound_.end() && bound_.contains(source)) {
-    Result<std::string> path = path_in(volume_of(*outer), source.lexically_relative(*outer));
-    if (path.ok() && !is_folder) files_.insert(*path);
-    return path;
-  }
   if (is_folder) return make_volume([&](CopiedFiles& files) { return copy_folder(source, files); });
   return make_file([&](CopiedFiles& files) { return files.add_copy(source, kFilledFile, {}); });
 }
@@ -170,6 +163,26 @@ Status ServiceFiles::add_secrets(const Service& service, const std::string& kind
   return {};
 }
 
+/// A path into the outer copy would be simpler. But a service could replace it with a link, and Docker would
+/// then mount a folder of the machine.
+Status ServiceFiles::add_inner_mounts(const Service& service, std::vector<Mount>& mounts) {
+  const std::vector<ServiceVolume> own = service.volumes();
+  for (const ServiceVolume& outer : own) {
+    for (const fs::path& inner : outer.source.starts_with('/') ? bound_ : RealPaths()) {
+      if (!lies_below(inner, real_source(outer.source))) continue;
+      const fs::path target = outer.target / inner.lexically_relative(real_source(outer.source));
+      const auto covers = [&](const ServiceVolume& other) {
+        return lies_below(other.target, outer.target) && lies_below(target / "", other.target);
+      };
+      if (std::ranges::any_of(own, covers)) continue;
+      const Result<std::string> volume = volume_of(inner);
+      if (!volume.ok()) return volume.error();
+      mounts.push_back({*volume, target, outer.read_only, /*stays_empty=*/!volume->starts_with('/')});
+    }
+  }
+  return {};
+}
+
 Result<std::vector<Mount>> ServiceFiles::mounts_of(const Service& service) {
   std::vector<Mount> mounts;
   for (const ServiceVolume& wanted : service.volumes()) {
@@ -180,6 +193,7 @@ Result<std::vector<Mount>> ServiceFiles::mounts_of(const Service& service) {
         {*volume, wanted.target, wanted.read_only,
          /*stays_empty=*/(wanted.no_copy || wanted.source.starts_with('/')) && !volume->starts_with('/')});
   }
+  if (Status shared = add_inner_mounts(service, mounts); !shared.ok()) return shared.error();
   for (const char* kind : {"secrets", "configs"}) {
     if (Status added = add_secrets(service, kind, mounts); !added.ok()) return added.error();
   }

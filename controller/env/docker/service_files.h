@@ -43,6 +43,8 @@ class ServiceFiles {
   [[nodiscard]] bool is_file(const Mount& mount) const { return files_.contains(mount.source); }
 
  private:
+  /// What another bind mount names within a folder of this service has its own copy, which both share.
+  [[nodiscard]] Status add_inner_mounts(const Service& service, std::vector<Mount>& mounts);
   /// `fill` may be null. Its paths start with kFilled.
   [[nodiscard]] Result<std::string> make_volume(const std::function<Status(CopiedFiles&)>& fill);
   [[nodiscard]] Result<std::string> volume_of(const std::string& source);
