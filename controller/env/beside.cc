@@ -105,14 +105,15 @@ std::vector<std::string> file_call_environment(const ClusterOptions& options, bo
       has_shape("read-error") || std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
         return event.trigger && event.trigger->point.call == "read";
       });
-  // These two also work without the listener, but then a full disk cuts no write, and a loss misses more.
-  const bool may_fill =
-      has_shape("full") ||
+  // These also work without the listener, but then a full disk cuts no write, a failed sync drops no data,
+  // and a loss misses more.
+  const bool may_fail =
+      has_shape("full") || has_shape("sync-error") ||
       (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, [](const std::string& kind) {
          return fault_traits(kind).may_fill_disk;
        }));
   const bool emulates_power = !own_disk && may_lose_power(plan);
-  if (!options.lists_file_calls && !find_file_call_fault(plan) && !may_fill && !emulates_power) return {};
+  if (!options.lists_file_calls && !find_file_call_fault(plan) && !may_fail && !emulates_power) return {};
   const bool sends =
       options.lists_sends || std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
         return event.trigger && event.trigger->kind == NodeEventKind::kNetCall;

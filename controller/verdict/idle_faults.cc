@@ -78,7 +78,7 @@ std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faul
       if (file == nullptr) continue;
       return fmt::format(
           "the power loss at {} was emulated, and could not discard the unsynced writes to {} on {}. "
-          "Emulation does not see io_uring, a mapped file above 4 MiB, or a process that the node did not "
+          "Emulation does not see io_uring, mapped data above 64 MiB, or a process that the node did not "
           "start. For a real power loss, run as root with --env local, and without a shape",
           report::moment_words(fault.asked), report::value_words(*file), report::value_words(Value(node)));
     }

@@ -130,7 +130,10 @@ Result<Loss> PowerLoss::emulate(PowerShape shape, const Rng& rng) const {
 }
 
 Result<boost::json::object> PowerLoss::strike(PowerShape shape, const Rng& rng) const {
-  const bool is_real = disk_ && shape == PowerShape::kPlain;
+  const bool has_dropped = !is_blind() && calls_->with_changes([](UnsyncedChanges& changes) {
+    return changes.has_dropped_bytes();
+  });
+  const bool is_real = disk_ && shape == PowerShape::kPlain && !has_dropped;
   const Result<Loss> loss = is_real ? cut_power() : emulate(shape, rng);
   if (!loss) return loss.error();
   // Without a load every file counts.

@@ -1,6 +1,6 @@
 #include "nemesis/agent/calls/call_faults.h"
 
-#include "nemesis/agent/calls/unsynced_file.h"
+#include "common/check.h"
 #include "nemesis/agent/data_files.h"
 
 #include <fcntl.h>
@@ -17,7 +17,6 @@ namespace ordeal::agent {
 namespace {
 
 constexpr std::int64_t kAllCallsPpm = 1'000'000;
-constexpr std::int64_t kBlockBytes = 4096;
 /// A disk fills up over time: a program that looks for room sees that there is none before a write fails.
 constexpr Duration kFillingUp = seconds(1);
 
@@ -29,22 +28,16 @@ std::int64_t member_or(const WantedFault& fault, const char* name, std::int64_t 
   return has_member(fault, name) ? fault.body.members.at(name).get_int64() : otherwise;
 }
 
-bool grows_file(const FileCall& call, const WriteRange& range) {
-  struct stat status {};
-  return fstat(open_by_descriptor(call).get(), &status) == 0 && range.offset + range.size > status.st_size;
-}
-
-/// A real disk runs out of blocks, so it never cuts a write of whole sectors within one block. Nor does it
-/// leave a sector half new and half old, which a full disk would: the program cannot write the rest.
-/// 0: it is such a write, or cannot be cut.
+/// 0: it cannot be cut.
 std::int64_t part_of_write(const FileCall& call, bool is_full) {
   if (call.kind != FileCallKind::kWrite) return 0;
   const WriteRange range = range_of_write(call);
+  const os::Fd file = open_by_descriptor(call);
   if (range.buffers.empty()) return 0;
-  const std::int64_t to_block = kBlockBytes - range.offset % kBlockBytes;
-  if (to_block < range.size) return to_block;
-  if (is_full && !grows_file(call, range)) return 0;
-  return range.offset % kSectorBytes == 0 && range.size % kSectorBytes == 0 ? 0 : range.size / 2;
+  const std::int64_t size = file.open() ? status_of(file).st_size : INT64_MAX;
+  const std::int64_t part = short_write_bytes({range.offset, range.offset + range.size}, size, is_full);
+  ORDEAL_CHECK(part == 0 || range.offset + part >= size || (range.offset + part) % kSectorBytes == 0);
+  return part;
 }
 
 bool needs_space(const FileCall& call) {
@@ -52,6 +45,16 @@ bool needs_space(const FileCall& call) {
 }
 
 }  // namespace
+
+std::int64_t short_write_bytes(ByteRange write, std::int64_t file_size, bool is_full) {
+  const std::int64_t size = write.to - write.from;
+  const std::int64_t to_block = kBlockBytes - write.from % kBlockBytes;
+  if (to_block < size) return to_block;
+  if (write.from % kSectorBytes == 0 && size % kSectorBytes == 0) return 0;
+  if (write.from + size / 2 >= file_size) return size / 2;
+  const std::int64_t to_sector = kSectorBytes - write.from % kSectorBytes;
+  return to_sector < size && !is_full ? to_sector : 0;
+}
 
 Result<boost::json::object> read_disk_fault(JsonObject& body) {
   boost::json::object members;
@@ -116,7 +119,7 @@ bool CallFaults::is_chosen(Active& fault, const FileCall& call) {
 
 bool CallFaults::strike(Active& fault, const FileCall& call, bool is_held, CallFate& fate) {
   const WantedFault& wanted = fault.wanted;
-  const bool is_sync = call.kind == FileCallKind::kSync;
+  const bool is_sync = waits_for_disk(call);
   const bool is_read = call.kind == FileCallKind::kRead;
   const std::int64_t slowest = microseconds(member_or(wanted, "sync_delay_us", 0)).ns();
   const bool is_slow = slowest > 0 && (is_sync || is_held);

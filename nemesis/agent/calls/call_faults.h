@@ -22,6 +22,10 @@ inline constexpr std::array kDiskEffects = {"full", "sync_fails", "calls_fail", 
 /// Whether the preloaded library and the tracer cannot carry it out.
 [[nodiscard]] bool needs_listener(const WantedFault& fault);
 
+/// How many bytes a write stores if it is cut short. It never leaves a sector half new and half old.
+/// 0: a real disk would store all of them or none.
+[[nodiscard]] std::int64_t short_write_bytes(ByteRange write, std::int64_t file_size, bool is_full);
+
 /// What happens to a call. By default it goes on at once.
 struct CallFate {
   Duration delay = {};

@@ -64,7 +64,10 @@ class CallerView {
     const std::string path = path_in_caller(link);
     struct stat status {};
     if (!path.starts_with('/') || stat(link.c_str(), &status) != 0 || !file_or_folder(status)) return {};
-    return {status.st_nlink == 0 ? "" : data_.below(path), FileId::of(status)};
+    // This is how Linux shows a file that was made with O_TMPFILE, and may yet get a name.
+    const bool is_deleted =
+        status.st_nlink == 0 && !path.ends_with(fmt::format("/#{} (deleted)", status.st_ino));
+    return {is_deleted ? "" : data_.below(path), FileId::of(status)};
   }
 
   [[nodiscard]] Found by_path(int folder, std::int64_t address, bool follows_link) const {
@@ -114,6 +117,31 @@ std::int64_t offset_of_write(const FileCall& call) {
   return offset;
 }
 
+void read_synced_mappings(FileCall& call, const DataRoot& data, std::string_view root) {
+  const std::uint64_t first = call.seen.data.args[0];
+  const std::uint64_t last = first + call.seen.data.args[1];
+  const auto page = static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
+  std::ifstream maps(fmt::format("/proc/{}/maps", call.thread()));
+  for (std::string line; std::getline(maps, line);) {
+    char* rest = nullptr;
+    const std::uint64_t begin = std::strtoull(line.c_str(), &rest, 16);
+    const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
+    if (begin >= last) break;
+    if (end <= first) continue;
+    std::string skipped;  // permissions and device
+    std::string path;
+    std::uint64_t offset = 0;
+    ino_t inode = 0;
+    std::istringstream fields(rest);
+    std::getline(fields >> skipped >> std::hex >> offset >> skipped >> std::dec >> inode >> std::ws, path);
+    const auto in_file = [&](std::uint64_t address) {
+      return static_cast<std::int64_t>(offset + std::clamp(address, begin, end) - begin);
+    };
+    call.mapped.emplace_back(inode, ByteRange{in_file(first), in_file((last + page - 1) / page * page)});
+    if (call.path.empty()) call.path = data.below(path.substr(path.starts_with(root) ? root.size() : 0));
+  }
+}
+
 }  // namespace
 
 iovec in_caller(std::int64_t address, std::size_t size) {
@@ -135,6 +163,7 @@ std::string_view FileCall::name() const {
     case FileCallKind::kRead:
       return "read";
     case FileCallKind::kSync:
+    case FileCallKind::kSyncMap:
       return "sync";
     case FileCallKind::kResize:
       return "resize";
@@ -173,6 +202,7 @@ FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::st
   }
   call.path = std::move(found.path);
   call.file = found.file;
+  if (call.kind == FileCallKind::kSyncMap) read_synced_mappings(call, data, root);
   return call;
 }
 
@@ -184,8 +214,9 @@ WriteRange range_of_write(const FileCall& call) {
   const std::int64_t own_flags = number == SYS_pwritev2 ? call.argument(5) : 0;
   range.is_durable = (range.flags & O_DSYNC) != 0 || (own_flags & (RWF_DSYNC | RWF_SYNC)) != 0;
   if (range.offset < 0) range.offset = number_after(*info, "pos:", 10);
-  if (struct stat status{}; ((range.flags & O_APPEND) != 0 || (own_flags & RWF_APPEND) != 0) &&
-                            stat(descriptor_link(call, descriptor_of(call)).c_str(), &status) == 0)
+  range.appends = (range.flags & O_APPEND) != 0 || (own_flags & RWF_APPEND) != 0;
+  if (struct stat status{};
+      range.appends && stat(descriptor_link(call, descriptor_of(call)).c_str(), &status) == 0)
     range.offset = status.st_size;
   const auto count = static_cast<std::size_t>(call.argument(2));
   if (number == SYS_write || number == SYS_pwrite64) {
@@ -202,6 +233,15 @@ WriteRange range_of_write(const FileCall& call) {
   return range;
 }
 
+bool waits_for_disk(const FileCall& call) {
+  return call.name() == "sync" || (call.name() == "write" && range_of_write(call).is_durable);
+}
+
+CallerDescriptor caller_descriptor(const FileCall& call) {
+  const auto status = read_small_file(fmt::format("/proc/{}/status", call.thread()));
+  return {static_cast<pid_t>(status ? number_after(*status, "\nTgid:", 10) : 0), descriptor_of(call)};
+}
+
 bool may_be_under_way(const seccomp_notif& seen) {
   const auto state = read_small_file(fmt::format("/proc/{}/syscall", seen.pid));
   if (!state) return access(fmt::format("/proc/{}", seen.pid).c_str(), F_OK) == 0;
@@ -214,11 +254,8 @@ os::Fd open_by_descriptor(const FileCall& call) {
 
 os::Fd borrow_descriptor(const FileCall& call) {
   os::Fd caller(static_cast<int>(syscall(SYS_pidfd_open, call.thread(), kPidfdOfThread)));
-  if (!caller.open()) {
-    const auto status = read_small_file(fmt::format("/proc/{}/status", call.thread()));
-    caller = os::Fd(
-        static_cast<int>(syscall(SYS_pidfd_open, status ? number_after(*status, "\nTgid:", 10) : 0, 0)));
-  }
+  if (!caller.open())
+    caller = os::Fd(static_cast<int>(syscall(SYS_pidfd_open, caller_descriptor(call).first, 0)));
   return os::Fd(static_cast<int>(syscall(SYS_pidfd_getfd, caller.get(), descriptor_of(call), 0)));
 }
 
@@ -243,21 +280,6 @@ std::int64_t report_no_space(const FileCall& call, const DataRoot& data) {
   const iovec here{&space, sizeof space};
   const iovec there = in_caller(call.argument(1), sizeof space);
   return process_vm_writev(call.thread(), &here, 1, &there, 1, 0) < 0 ? -errno : 0;
-}
-
-std::vector<ino_t> synced_inodes(const FileCall& call) {
-  const std::uint64_t first = call.seen.data.args[0];
-  const std::uint64_t last = first + call.seen.data.args[1];
-  std::vector<ino_t> inodes;
-  std::ifstream maps(fmt::format("/proc/{}/maps", call.thread()));
-  for (std::string line; std::getline(maps, line);) {
-    char* rest = nullptr;
-    if (std::strtoull(line.c_str(), &rest, 16) >= last) break;
-    if (std::strtoull(rest + 1, &rest, 16) <= first) continue;
-    std::string skipped;  // permissions, offset and device
-    std::istringstream(rest) >> skipped >> skipped >> skipped >> inodes.emplace_back();
-  }
-  return inodes;
 }
 
 }  // namespace ordeal::agent

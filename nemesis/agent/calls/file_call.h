@@ -2,6 +2,7 @@
 // A system call that waits for the listener, read from the caller's registers, memory and folder in /proc.
 
 #include "nemesis/agent/calls/data_root.h"
+#include "nemesis/agent/calls/old_bytes.h"
 #include "os/file_call_filter.h"
 #include "os/linux_abi.h"
 
@@ -20,12 +21,13 @@ using os::FileCallKind;
 struct FileCall {
   seccomp_notif seen{};
   FileCallKind kind = FileCallKind::kWrite;
-  /// Below the data folder; of a rename, the new name. Empty: the file is elsewhere, or has no name.
+  /// Below the data folder; of a rename, the new name. Empty: the file is elsewhere, or was deleted.
   std::string path = {};
   std::string old_path = {};  ///< of a rename, likewise
   /// The file or folder that the call is about. None: it does not exist yet, or is of another type.
   std::optional<FileId> file = {};
-  int open_flags = 0;  ///< of kOpen
+  int open_flags = 0;                                    ///< of kOpen
+  std::vector<std::pair<ino_t, ByteRange>> mapped = {};  ///< of kSyncMap: the parts of files that it covers
 
   [[nodiscard]] pid_t thread() const { return static_cast<pid_t>(seen.pid); }
   [[nodiscard]] std::int64_t argument(int place) const {
@@ -44,10 +46,16 @@ struct WriteRange {
   std::int64_t size = 0;
   int flags = 0;            ///< with which its descriptor was opened
   bool is_durable = false;  ///< once it returns, without a sync
+  bool appends = false;
   /// In the caller's memory. Empty: it copies from another descriptor.
   std::vector<iovec> buffers = {};
 };
 [[nodiscard]] WriteRange range_of_write(const FileCall& call);
+/// Whether the call waits until the data of one file or folder is on the disk.
+[[nodiscard]] bool waits_for_disk(const FileCall& call);
+/// A process, and the number of one of its descriptors.
+using CallerDescriptor = std::pair<pid_t, int>;
+[[nodiscard]] CallerDescriptor caller_descriptor(const FileCall& call);
 
 [[nodiscard]] iovec in_caller(std::int64_t address, std::size_t size);
 /// Leaves `into` as it is if the caller has no such memory.
@@ -65,7 +73,5 @@ void read_memory(const FileCall& call, std::int64_t address, void* into, std::si
                                                      std::int64_t size);
 /// Answers kSpace in the caller's place: nothing is free. Gives 0, or a negative errno.
 [[nodiscard]] std::int64_t report_no_space(const FileCall& call, const DataRoot& data);
-/// The inodes that a kSyncMap covers.
-[[nodiscard]] std::vector<ino_t> synced_inodes(const FileCall& call);
 
 }  // namespace ordeal::agent

@@ -68,7 +68,8 @@ void FileCallListener::stop() {
   thread_.join();
   tell_ = nullptr;
   server_.close();
-  for (const Waiting& waiting : waiting_) os::answer_file_call(calls_.get(), waiting.call.seen.id);
+  for (const Waiting& waiting : waiting_)
+    os::answer_file_call(calls_.get(), waiting.call.seen.id, waiting.written);
   // Ignored: no replica runs.
   static_cast<void>(os::send_byte(supervisor_.get(), os::kStopsListening));
 }
@@ -221,20 +222,34 @@ void FileCallListener::judge(FileCall call, std::optional<CallFate> fate) {
 void FileCallListener::finish(FileCall call, const CallFate& fate) {
   const int calls = calls_.get();
   const std::uint64_t id = call.seen.id;
-  if (fate.error != 0) return os::answer_file_call(calls, id, -fate.error);
+  if (fate.error != 0) {
+    changes_.before_failure(call);
+    return os::answer_file_call(calls, id, -fate.error);
+  }
   if (fate.finds_no_space) return os::answer_file_call(calls, id, report_no_space(call, data_));
-  const bool is_sync =
-      call.kind == FileCallKind::kSyncMap || (call.kind == FileCallKind::kSync && !call.path.empty());
-  if (is_sync && os::monotonic_now() < holds_syncs_until_) {
+  if (os::monotonic_now() < holds_syncs_until_ && waits_for_disk(call)) {
     waiting_.push_back({std::move(call), Stage::kBeforePowerLoss, holds_syncs_until_});
+    write_without_return(waiting_.back());
     return call_waits_.notify_all();
   }
-  if ((is_sync || call.kind == FileCallKind::kSyncAll) && has_sent_unsynced())
+  if ((call.name() == "sync" || call.kind == FileCallKind::kSyncAll) && has_sent_unsynced())
     return waiting_.push_back(
         {std::move(call), Stage::kBehindSend, os::monotonic_now() + holds_.lease, 0, fate});
   changes_.before(call);
   if (fate.part == 0) return os::answer_file_call(calls, id);
   os::answer_file_call(calls, id, write_part(call, range_of_write(call), fate.part));
+}
+
+void FileCallListener::write_without_return(Waiting& waiting) {
+  constexpr std::int64_t kCopiedBytesMax = 64 << 20;
+  if (waiting.call.name() != "write" || waiting.written || waiting.fate.error != 0) return;
+  const WriteRange range = range_of_write(waiting.call);
+  if (!range.is_durable || range.buffers.empty() || range.size > kCopiedBytesMax) return;
+  changes_.before(waiting.call);
+  changes_.set_withheld(waiting.call, true);
+  waiting.written = write_part(waiting.call, range, range.size);
+  waiting.stage = Stage::kBeforePowerLoss;
+  waiting.until = holds_syncs_until_;
 }
 
 void FileCallListener::release(const std::function<bool(const Waiting&)>& is_due) {
@@ -249,6 +264,11 @@ void FileCallListener::release(const std::function<bool(const Waiting&)>& is_due
     if (waiting.stage == Stage::kSent ||
         ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_ID_VALID, &waiting.call.seen.id) != 0)
       continue;
+    if (waiting.written) {
+      changes_.set_withheld(waiting.call, false);
+      os::answer_file_call(calls_.get(), waiting.call.seen.id, waiting.written);
+      continue;
+    }
     if (waiting.stage != Stage::kHeld) {
       finish(std::move(waiting.call), waiting.fate);
       continue;
@@ -316,6 +336,7 @@ FaultSeen FileCallListener::observe(const std::string& fault) const {
 void FileCallListener::hold_next_sync() {
   std::unique_lock lock(mutex_);
   holds_syncs_until_ = os::monotonic_now() + kPowerLossLimit;
+  for (Waiting& waiting : waiting_) write_without_return(waiting);
   call_waits_.wait_for(lock, to_chrono(kNextSyncWait), [this] { return !waiting_.empty(); });
 }
 

@@ -58,7 +58,8 @@ class FileCallListener {
   [[nodiscard]] FaultSeen observe(const std::string& fault) const;
 
   /// Unless a call is held already, waits a moment for the node's next sync and holds it. A real disk tears
-  /// mostly during a sync, but here a sync is complete once it is let go.
+  /// mostly during a sync, but here a sync is complete once it is let go. A durable write counts as a sync:
+  /// it stores its bytes, and does not return.
   void hold_next_sync();
   /// Gives `use` the unsynced changes, while no call is answered.
   template <class Use>
@@ -81,6 +82,7 @@ class FileCallListener {
     MonotonicTime until;
     std::int64_t hold = 0;  ///< its number, while it is held
     CallFate fate = {};
+    std::optional<std::int64_t> written = {};  ///< the result of a durable write that is withheld
   };
 
   // These run with the lock.
@@ -94,6 +96,8 @@ class FileCallListener {
   [[nodiscard]] bool has_sent_unsynced() const;
   void judge(FileCall call, std::optional<CallFate> fate);
   void finish(FileCall call, const CallFate& fate);
+  /// Carries out a durable write in its caller's place, unless it is another call.
+  void write_without_return(Waiting& waiting);
   /// Moves on the waiting calls that `is_due` accepts.
   void release(const std::function<bool(const Waiting&)>& is_due);
   void tell_held();

@@ -1,4 +1,6 @@
 #include "nemesis/agent/calls/unsynced_changes.h"
+
+#include "common/check.h"
 #include "nemesis/faults/file_point.h"
 
 #include <fcntl.h>
@@ -14,8 +16,9 @@ namespace {
 
 constexpr std::size_t kUnsyncedFilesMax = 4096;
 constexpr std::size_t kUnlinkedMax = 8;
+constexpr std::size_t kNamelessMax = 64;
 constexpr std::int64_t kOldBytesMax = std::int64_t{128} << 20;
-constexpr std::int64_t kMappedBytesMax = std::int64_t{4} << 20;
+constexpr std::int64_t kMappedBytesMax = kOldBytesMax / 2;
 
 }  // namespace
 
@@ -24,6 +27,7 @@ void UnsyncedChanges::sync_all() {
   std::erase_if(files_, [this](const auto& file) { return !mapped_.contains(file.first); });
   for (auto& [id, file] : files_) file.sync();
   saved_bytes_ = 0;
+  told_.clear();
   for (const FileId file : mapped_) sync(file);
 }
 
@@ -32,23 +36,55 @@ void UnsyncedChanges::drop() {
   sync_all();
 }
 
-void UnsyncedChanges::sync(FileId file) {
+void UnsyncedChanges::forget(FileId file) {
+  mapped_.erase(file);
+  told_.erase(file);
+  if (const auto gone = files_.extract(file)) saved_bytes_ -= gone.mapped().saved_bytes();
+  ORDEAL_CHECK(!files_.empty() || saved_bytes_ == 0);
+}
+
+void UnsyncedChanges::save_mapped(FileId id, UnsyncedFile& file) {
+  ORDEAL_CHECK(!file.has_dropped_bytes());
+  if (saved_bytes_ - file.saved_bytes() >= kMappedBytesMax || file.exceeds({}, kMappedBytesMax)) {
+    too_large_.insert(id);
+    return;
+  }
+  too_large_.erase(id);
+  update(file, [&] { file.before_change({}); });
+}
+
+void UnsyncedChanges::sync(FileId file, ByteRange range) {
   names_.sync(file);
   const auto found = files_.find(file);
   if (found == files_.end()) return;
-  saved_bytes_ = std::max<std::int64_t>(saved_bytes_ - found->second.saved_bytes(), 0);
-  if (!mapped_.contains(file)) {
-    files_.erase(found);
+  UnsyncedFile& synced = found->second;
+  update(synced, [&] { synced.sync(range); });
+  if (mapped_.contains(file)) return save_mapped(file, synced);
+  if (synced.is_clean() && !synced.has_dropped_bytes()) forget(file);
+}
+
+void UnsyncedChanges::before_failure(const FileCall& call) {
+  finish_durable_writes(&call);
+  if (call.kind != FileCallKind::kSync || !call.file) return;
+  const auto found = files_.find(*call.file);
+  // Nothing shows whether a mapped page is written again, and a durable write will report success.
+  if (found == files_.end() || mapped_.contains(*call.file) || too_large_.contains(*call.file) ||
+      is_written_durably(*call.file))
     return;
-  }
-  found->second.sync();
-  if (found->second.size() > kMappedBytesMax || saved_bytes_ >= kOldBytesMax / 2) {
-    too_large_.insert(file);
-  } else {
-    too_large_.erase(file);
-    found->second.before_change(0, kMappedBytesMax);
-    saved_bytes_ += found->second.saved_bytes();
-  }
+  update(found->second, [&] { found->second.fail_sync(); });
+  told_[*call.file] = caller_descriptor(call);
+}
+
+void UnsyncedChanges::redirty_unless_told(const FileCall& sync) {
+  const auto told = sync.file ? told_.find(*sync.file) : told_.end();
+  if (told == told_.end() || told->second == caller_descriptor(sync)) return;
+  UnsyncedFile& file = files_.at(told->first);
+  update(file, [&] { file.redirty(); });
+  told_.erase(told);
+}
+
+bool UnsyncedChanges::has_dropped_bytes() const {
+  return std::ranges::any_of(files_, [](const auto& file) { return file.second.has_dropped_bytes(); });
 }
 
 UnsyncedFile* UnsyncedChanges::file_of(const FileCall& call) {
@@ -66,31 +102,61 @@ UnsyncedFile* UnsyncedChanges::file_of(const FileCall& call) {
     seen_.erase(*call.file);
     return nullptr;
   }
+  if (status.st_nlink == 0) nameless_.push_back(*call.file);
+  if (nameless_.size() > kNamelessMax) {
+    // Our descriptor would keep the blocks of every scratch file in use.
+    const auto oldest = files_.find(nameless_.front());
+    if (oldest != files_.end() && !oldest->second.has_name()) forget(oldest->first);
+    nameless_.erase(nameless_.begin());
+  }
   return &files_.try_emplace(*call.file, std::move(file), call.path).first->second;
 }
 
 bool UnsyncedChanges::is_written_durably(FileId file) const {
-  return std::ranges::any_of(durable_writes_, [&](const auto& write) { return write.second.file == file; });
+  return std::ranges::any_of(durable_writes_,
+                             [&](const auto& write) { return write.second.call.file == file; });
 }
 
-void UnsyncedChanges::before_change(const FileCall& call, std::int64_t from, std::int64_t to) {
+void UnsyncedChanges::finish_durable_writes(const FileCall* next) {
+  std::erase_if(durable_writes_, [&](const auto& entry) {
+    const DurableWrite& write = entry.second;
+    const bool has_returned =
+        !write.is_withheld && (next == nullptr || next->thread() == entry.first ||
+                               (next->file == write.call.file && !may_be_under_way(write.call.seen)));
+    if (has_returned && write.call.file) sync(*write.call.file, write.range);
+    return has_returned;
+  });
+}
+
+void UnsyncedChanges::set_withheld(const FileCall& write, bool is_withheld) {
+  if (const auto found = durable_writes_.find(write.thread()); found != durable_writes_.end())
+    found->second.is_withheld = is_withheld;
+}
+
+void UnsyncedChanges::before_change(const FileCall& call, ByteRange range) {
   if (saved_bytes_ > kOldBytesMax) sync_all();
   UnsyncedFile* const file = file_of(call);
   if (file == nullptr) return;
-  if (is_written_durably(*call.file) || file->bytes_to_save(from, to) > kOldBytesMax) {
-    if (mapped_.erase(*call.file) > 0) too_large_.insert(*call.file);
-    return sync(*call.file);
+  if (file->exceeds(range, kOldBytesMax)) {
+    if (mapped_.contains(*call.file)) too_large_.insert(*call.file);
+    return forget(*call.file);
   }
-  saved_bytes_ -= file->saved_bytes();
-  file->before_change(from, to);
-  saved_bytes_ += file->saved_bytes();
+  update(*file, [&] { file->before_change(range); });
 }
 
 void UnsyncedChanges::before_write(const FileCall& call) {
   if (!call.file || (call.path.empty() && !files_.contains(*call.file))) return;
-  const WriteRange range = range_of_write(call);
-  if (range.is_durable) durable_writes_[call.thread()] = call;
-  before_change(call, range.offset, range.offset + range.size);
+  const WriteRange write = range_of_write(call);
+  ByteRange range{write.offset, write.offset + write.size};
+  before_change(call, range);
+  // Where concurrent writes land depends on their order, which only the kernel knows.
+  if (write.appends) range.to = INT64_MAX;
+  for (auto& [thread, other] : durable_writes_) {
+    if (other.call.file == call.file && !other.is_withheld) other.range = range = {};
+  }
+  if (!write.is_durable) return;
+  redirty_unless_told(call);
+  durable_writes_[call.thread()] = {call, range};
 }
 
 void UnsyncedChanges::before_resize(const FileCall& call) {
@@ -100,17 +166,14 @@ void UnsyncedChanges::before_resize(const FileCall& call) {
     const std::int64_t size =
         call.kind == FileCallKind::kOpen ? 0 : std::max<std::int64_t>(call.argument(1), 0);
     file->before_resize(size);
-    return before_change(call, size, INT64_MAX);
+    return before_change(call, {size});
   }
   const std::int64_t mode = call.argument(1);
   const std::int64_t from = std::clamp<std::int64_t>(call.argument(2), 0, INT64_MAX / 2);
   const std::int64_t to = from + std::clamp<std::int64_t>(call.argument(3), 0, INT64_MAX / 2);
-  if ((mode & (FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE)) != 0) {
-    mapped_.erase(*call.file);
-    return sync(*call.file);
-  }
+  if ((mode & (FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE)) != 0) return forget(*call.file);
   if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && to > file->size()) file->before_resize(to);
-  before_change(call, from, (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0 ? to : from);
+  before_change(call, {from, (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0 ? to : from});
 }
 
 void UnsyncedChanges::before_unlink(const FileCall& call) {
@@ -119,8 +182,7 @@ void UnsyncedChanges::before_unlink(const FileCall& call) {
     const auto file = files_.find(id);
     if (file == files_.end()) return true;
     if (file->second.has_name() || names_.may_bring_back(id)) return false;
-    mapped_.erase(id);
-    sync(id);
+    forget(id);
     return true;
   });
   if (unlinked_.size() == kUnlinkedMax) unlinked_.erase(unlinked_.begin());
@@ -132,28 +194,24 @@ void UnsyncedChanges::before_rename(const FileCall& call) {
   names_.before_change({call.old_path, call.path});
   const FileId moved = FileId::of(status_of(data_.open(call.old_path, O_PATH)));
   if (call.path.empty()) {
-    mapped_.erase(moved);
-    return sync(moved);  // It leaves the data folder.
+    names_.sync(moved);
+    return forget(moved);  // It leaves the data folder.
   }
   if (const auto found = files_.find(moved); found != files_.end())
-    found->second.before_rename(call.path, call.file.has_value());
+    update(found->second, [&] { found->second.before_rename(call.path, call.file.has_value()); });
   before_unlink(call);
 }
 
 void UnsyncedChanges::before_map(const FileCall& call) {
-  const UnsyncedFile* const file = (call.argument(2) & PROT_WRITE) != 0 ? file_of(call) : nullptr;
+  UnsyncedFile* const file = (call.argument(2) & PROT_WRITE) != 0 ? file_of(call) : nullptr;
   if (file == nullptr) return;
   mapped_.insert(*call.file);
-  const bool is_large = file->size() > kMappedBytesMax;
-  if (is_large) too_large_.insert(*call.file);
-  if (has_begun_) before_change(call, 0, is_large ? 0 : kMappedBytesMax);
+  update(*file, [&] { file->redirty(); });
+  if (has_begun_) save_mapped(*call.file, *file);
 }
 
 void UnsyncedChanges::before(const FileCall& call) {
-  durable_writes_.erase(call.thread());
-  std::erase_if(durable_writes_, [&](const auto& write) {
-    return write.second.file == call.file && !may_be_under_way(write.second.seen);
-  });
+  finish_durable_writes(&call);
   if (call.kind == FileCallKind::kQueue) is_blind_ = true;
   if (call.kind == FileCallKind::kMap) before_map(call);
   if (!has_begun_) return call.kind == FileCallKind::kUnlink ? before_unlink(call) : void();
@@ -167,10 +225,12 @@ void UnsyncedChanges::before(const FileCall& call) {
     case FileCallKind::kSyncAll:
       return sync_all();
     case FileCallKind::kSync:
+      redirty_unless_told(call);
       if (call.file) sync(*call.file);
       return;
     case FileCallKind::kSyncMap:
-      for (const ino_t inode : synced_inodes(call)) sync({status_of(data_.open(".", O_PATH)).st_dev, inode});
+      for (const auto& [inode, range] : call.mapped)
+        sync({status_of(data_.open(".", O_PATH)).st_dev, inode}, range);
       return;
     case FileCallKind::kOpen:
       if (call.file) return (call.open_flags & O_TRUNC) != 0 ? before_resize(call) : void();
@@ -189,7 +249,8 @@ void UnsyncedChanges::before(const FileCall& call) {
 
 std::string UnsyncedChanges::find_unsynced(const std::string& pattern) const {
   for (const auto& [id, file] : files_) {
-    if (!mapped_.contains(id) && file.has_name() &&
+    if (!mapped_.contains(id) && file.has_name() && !is_written_durably(id) &&
+        !(file.has_dropped_bytes() && file.is_clean()) &&
         (pattern.empty() || fits_pattern(file_pattern(pattern), file_pattern(file.path()))))
       return file.path();
   }
@@ -207,6 +268,7 @@ std::vector<std::int64_t> UnsyncedChanges::change_times() const {
 
 void UnsyncedChanges::node_ended() {
   mapped_.clear();
+  finish_durable_writes(nullptr);
   durable_writes_.clear();
   times_at_end_ = change_times();
 }
@@ -221,10 +283,23 @@ void UnsyncedChanges::forget_if_changed_by_others() {
 void UnsyncedChanges::node_started() {
   forget_if_changed_by_others();
   mapped_.clear();
+  // The new process reads these bytes, and cannot know that their sync has failed.
+  for (auto& entry : files_) update(entry.second, [&] { entry.second.redirty(); });
+}
+
+void UnsyncedChanges::name_linked_files() {
+  const auto lacks_name = [](const auto& file) { return file.second.path().ends_with(" (deleted)"); };
+  if (std::ranges::none_of(files_, lacks_name)) return;
+  for (const std::string& path : files_below(data_.path())) {
+    const auto file = files_.find(FileId::of(status_of(data_.open(data_.below(path), O_PATH))));
+    if (file != files_.end() && lacks_name(*file)) file->second.before_rename(data_.below(path), false);
+  }
 }
 
 Result<Loss> UnsyncedChanges::lose(PowerShape shape, const Rng& rng) {
   forget_if_changed_by_others();
+  finish_durable_writes(nullptr);
+  name_linked_files();
   Loss loss;
   Status done;
   for (auto& [id, file] : files_) {
@@ -239,7 +314,7 @@ Result<Loss> UnsyncedChanges::lose(PowerShape shape, const Rng& rng) {
     if (!lost->survived.empty()) loss.files.push_back(file.path() + " kept " + lost->survived);
   }
   if (done && shape == PowerShape::kStrict) {
-    const Result<std::vector<std::string>> names = names_.lose();
+    const Result<std::vector<std::string>> names = names_.lose(rng.split("/names"));
     if (names) loss.files.insert(loss.files.end(), names->begin(), names->end());
     if (!names) done = names.error();
   }

@@ -1,5 +1,6 @@
 #include "nemesis/agent/calls/unsynced_file.h"
 
+#include "common/check.h"
 #include "os/files.h"
 
 #include <fcntl.h>
@@ -12,21 +13,6 @@
 
 namespace ordeal::agent {
 namespace {
-
-std::int64_t sector_of(std::int64_t offset) {
-  return offset / kSectorBytes * kSectorBytes;
-}
-
-/// With zeros beyond the end of the file.
-std::string read_padded(const os::Fd& file, std::int64_t from, std::int64_t size) {
-  std::string bytes(static_cast<std::size_t>(size), '\0');
-  for (std::size_t done = 0; done < bytes.size();) {
-    const ssize_t got = pread(file.get(), &bytes[done], bytes.size() - done, from + static_cast<off_t>(done));
-    if (got <= 0) break;
-    done += static_cast<std::size_t>(got);
-  }
-  return bytes;
-}
 
 /// Also if the node has made it read-only since.
 os::Fd open_for_writing(const os::Fd& file) {
@@ -50,29 +36,34 @@ UnsyncedFile::UnsyncedFile(os::Fd file, std::string path) : file_(std::move(file
   sync();
 }
 
-std::int64_t UnsyncedFile::bytes_to_save(std::int64_t from, std::int64_t to) const {
-  return std::max<std::int64_t>(std::min(to, std::max(synced_size_, renamed_size_)) - from, 0);
+bool UnsyncedFile::exceeds(ByteRange range, std::int64_t limit) const {
+  return has_more_data(file_, {range.from, std::min(range.to, std::max(synced_size_, renamed_size_))}, limit);
+}
+
+void UnsyncedFile::check_invariants() const {
+  ORDEAL_CHECK(least_size_ >= 0);
+  ORDEAL_CHECK(least_size_ <= synced_size_);
+  ORDEAL_CHECK(renamed_size_ == 0 || least_size_ <= renamed_size_);
 }
 
 void UnsyncedFile::notice_truncation() {
   const std::int64_t live = size();
   least_size_ = std::min(least_size_, live);
   renamed_size_ = std::min(renamed_size_, live);
+  check_invariants();
 }
 
-void UnsyncedFile::save(Sectors& into, std::int64_t from, std::int64_t to) const {
-  if (to <= from) return;
-  from = sector_of(from);
-  const std::string bytes = read_padded(file_, from, sector_of(to + kSectorBytes - 1) - from);
-  for (std::int64_t at = from; at < to; at += kSectorBytes)
-    into.try_emplace(at, bytes, at - from, kSectorBytes);
+void UnsyncedFile::mark_dirty(ByteRange range) {
+  OldBytes dirty = dropped_.take(range);
+  old_.add(dirty.take({0, synced_size_}));
 }
 
-void UnsyncedFile::before_change(std::int64_t from, std::int64_t to) {
+void UnsyncedFile::before_change(ByteRange range) {
   notice_truncation();
+  mark_dirty(range);
   // What a truncation has cut off was saved before it.
-  save(old_sectors_, from, std::min(to, least_size_));
-  save(renamed_sectors_, from, std::min(to, renamed_size_));
+  old_.save(file_, {range.from, std::min(range.to, least_size_)});
+  renamed_.save(file_, {range.from, std::min(range.to, renamed_size_)});
 }
 
 void UnsyncedFile::before_resize(std::int64_t to) {
@@ -83,63 +74,83 @@ void UnsyncedFile::before_rename(std::string path, bool replaces) {
   path_ = std::move(path);
   if (!replaces) return;
   renamed_size_ = size();
-  renamed_sectors_.clear();
+  least_size_ = std::min(least_size_, renamed_size_);
+  renamed_ = {};
 }
 
-void UnsyncedFile::sync() {
-  synced_size_ = least_size_ = size();
-  grown_size_ = renamed_size_ = 0;
-  old_sectors_.clear();
-  renamed_sectors_.clear();
-}
-
-UnsyncedFile::Sectors UnsyncedFile::sectors_at_risk(PowerShape shape, std::int64_t size) const {
-  const bool is_renamed = shape == PowerShape::kTorn && renamed_size_ > 0;
-  const Sectors& saved = is_renamed ? renamed_sectors_ : old_sectors_;
-  const std::int64_t least = is_renamed ? renamed_size_ : least_size_;
-  Sectors sectors(saved.begin(), saved.lower_bound(size));
-  if (shape == PowerShape::kStrict) return sectors;
-  // A truncation survives, so the disk has zeros wherever the file has grown since.
-  for (std::int64_t at = least; (at = lseek(file_.get(), at, SEEK_DATA)) >= 0 && at < size;) {
-    at = sector_of(at);
-    sectors.try_emplace(at, read_padded(file_, at, kSectorBytes));
-    at += kSectorBytes;
+void UnsyncedFile::commit_metadata() {
+  notice_truncation();
+  if (renamed_size_ > 0) {
+    old_ = std::move(renamed_);
+    least_size_ = std::exchange(renamed_size_, 0);
   }
-  for (auto& [at, bytes] : sectors)
-    std::fill(bytes.begin() + std::clamp<std::int64_t>(least - at, 0, kSectorBytes), bytes.end(), '\0');
-  return sectors;
+  renamed_ = {};
+  old_.take({least_size_});
+  synced_size_ = least_size_;
+}
+
+void UnsyncedFile::sync(ByteRange range) {
+  commit_metadata();
+  const std::int64_t live = size();
+  const std::int64_t to = (std::min(range.to, live) + kBlockBytes - 1) / kBlockBytes * kBlockBytes;
+  const std::int64_t durable = std::min(live, std::max({synced_size_, grown_size_, to}));
+  // The size reaches the disk, but what was appended below the range does not.
+  old_.add_zeros({synced_size_, durable});
+  old_.remove(dropped_);
+  old_.take({range.from / kBlockBytes * kBlockBytes, to});
+  old_.take({durable});
+  synced_size_ = least_size_ = durable;
+  grown_size_ = 0;
+  ORDEAL_CHECK(range.from > 0 || range.to < live || old_.empty());
+}
+
+void UnsyncedFile::fail_sync() {
+  commit_metadata();
+  old_.add_zeros({synced_size_, size()});
+  old_.remove(dropped_);
+  dropped_.add(std::exchange(old_, {}));
+}
+
+Result<std::uint64_t> UnsyncedFile::put_back(const os::Fd& writable, const OldBytes::Sectors& sectors) const {
+  std::uint64_t lost = 0;
+  for (const auto& [at, old] : sectors) {
+    ORDEAL_CHECK(at % kSectorBytes == 0);
+    const std::string now = read_padded(file_, at, std::ssize(old));
+    if (pwrite(writable.get(), old.data(), old.size(), at) != std::ssize(old))
+      return os::path_error("write", path_, errno);
+    for (std::size_t i = 0; i < old.size(); ++i) lost += old[i] != now[i] ? 1 : 0;
+  }
+  return lost;
 }
 
 Result<FileLoss> UnsyncedFile::lose(PowerShape shape, Rng& rng) {
   const bool tears = shape == PowerShape::kTorn;
   const std::int64_t live = size();
   notice_truncation();
+  if (tears) commit_metadata();
   const os::Fd writable = open_for_writing(file_);
   const std::int64_t sure =
-      shape == PowerShape::kStrict
-          ? synced_size_
-          : std::min(live, std::max({least_size_, grown_size_, tears ? renamed_size_ : 0}));
+      shape == PowerShape::kStrict ? synced_size_ : std::min(live, std::max(least_size_, grown_size_));
   const std::int64_t left = tears ? draw_size(sure, live, rng) : sure;
+  ORDEAL_CHECK(left >= std::min(live, least_size_));
   if (left != live && ftruncate(writable.get(), left) != 0) return os::path_error("truncate", path_, errno);
-  FileLoss loss{static_cast<std::uint64_t>(std::max<std::int64_t>(live - left, 0))};
-  std::uint64_t changed = 0;
-  std::uint64_t kept = 0;
-  for (auto& [at, old] : sectors_at_risk(shape, sure)) {
-    old.resize(static_cast<std::size_t>(std::min(kSectorBytes, sure - at)));
-    const std::string now = read_padded(file_, at, std::ssize(old));
-    if (now == old) continue;
-    ++changed;
-    if (tears && rng.chance(1, 2)) {
-      ++kept;
-      continue;
-    }
-    if (pwrite(writable.get(), old.data(), old.size(), at) != std::ssize(old))
-      return os::path_error("write", path_, errno);
-    for (std::size_t i = 0; i < old.size(); ++i) loss.lost_bytes += old[i] != now[i] ? 1 : 0;
+  if (shape != PowerShape::kStrict) {
+    // A truncation survives, so the disk has zeros wherever the file has grown since.
+    old_.take({least_size_});
+    old_.add_zeros({least_size_, sure});
   }
+  const Result<std::uint64_t> dropped = put_back(writable, dropped_.differences(file_, left));
+  if (!dropped) return dropped.error();
+  OldBytes::Sectors sectors = old_.differences(file_, sure);
+  const std::size_t changed = sectors.size();
+  const std::size_t kept = std::erase_if(sectors, [&](const auto&) { return tears && rng.chance(1, 2); });
+  const Result<std::uint64_t> undone = put_back(writable, sectors);
+  if (!undone) return undone.error();
+  FileLoss loss{static_cast<std::uint64_t>(std::max<std::int64_t>(live - left, 0)) + *dropped + *undone};
   std::vector<std::string> parts;
   if (live > sure) parts.push_back(fmt::format("{} of {} appended bytes", left - sure, live - sure));
   if (changed > 0) parts.push_back(fmt::format("{} of {} changed sectors", kept, changed));
+  if (*dropped > 0) parts.push_back(fmt::format("0 of {} bytes whose sync had failed", *dropped));
   if (live < sure) parts.emplace_back("its size before a truncation");
   loss.survived = fmt::format("{}", fmt::join(parts, " and "));
   return loss;

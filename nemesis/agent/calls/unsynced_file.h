@@ -1,20 +1,18 @@
 #pragma once
 // What one file was like when it was last synced, and what a power loss leaves of its changes since. It
 // compares states and keeps no log, so it does not matter whether an announced call succeeded.
+// The rules are those of docs/reference/disk-model.md.
 
 #include "common/power_shape.h"
 #include "common/prng.h"
 #include "common/result.h"
 #include "nemesis/agent/calls/data_root.h"
+#include "nemesis/agent/calls/old_bytes.h"
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 namespace ordeal::agent {
-
-/// What a disk writes whole or not at all.
-inline constexpr std::int64_t kSectorBytes = 512;
 
 struct FileLoss {
   std::uint64_t lost_bytes = 0;
@@ -32,29 +30,38 @@ class UnsyncedFile {
   [[nodiscard]] bool has_name() const { return status_of(file_).st_nlink > 0; }
   [[nodiscard]] timespec change_time() const { return status_of(file_).st_ctim; }
   [[nodiscard]] std::int64_t saved_bytes() const {
-    return (std::ssize(old_sectors_) + std::ssize(renamed_sectors_)) * kSectorBytes;
+    return old_.memory_bytes() + renamed_.memory_bytes() + dropped_.memory_bytes();
   }
-  /// How much `before_change` would have to read at most.
-  [[nodiscard]] std::int64_t bytes_to_save(std::int64_t from, std::int64_t to) const;
+  /// Whether `before_change` might have to read more than `limit` bytes.
+  [[nodiscard]] bool exceeds(ByteRange range, std::int64_t limit) const;
+  /// Whether a sync would have nothing to write.
+  [[nodiscard]] bool is_clean() const { return old_.empty() && size() == synced_size_; }
+  [[nodiscard]] bool has_dropped_bytes() const { return !dropped_.empty(); }
 
-  void before_change(std::int64_t from, std::int64_t to);
+  void before_change(ByteRange range);
   /// The caller also announces the change of what this cuts off.
   void before_resize(std::int64_t to);
   /// `replaces`: it takes the name of another file, before which ext4 writes its data.
   void before_rename(std::string path, bool replaces);
-  /// The present content counts as synced.
-  void sync();
+  /// The present content of these blocks counts as synced, except for dropped bytes.
+  void sync(ByteRange range = {});
+  /// Drops the unsynced bytes: no sync saves them until they are written again.
+  void fail_sync();
+  /// The dropped bytes are merely unsynced again.
+  void redirty() { mark_dirty({}); }
 
-  /// Requires: nobody writes to the file.
+  /// Requires: nobody writes to the file. The object is of no use afterwards.
   [[nodiscard]] Result<FileLoss> lose(PowerShape shape, Rng& rng);
 
  private:
-  using Sectors = std::map<std::int64_t, std::string>;  ///< by offset
-
   void notice_truncation();
-  void save(Sectors& into, std::int64_t from, std::int64_t to) const;
-  /// The sectors that may differ from what the disk is sure to hold, below this size.
-  [[nodiscard]] Sectors sectors_at_risk(PowerShape shape, std::int64_t size) const;
+  void mark_dirty(ByteRange range);
+  /// Makes a truncation durable, and the data that a rename has saved.
+  void commit_metadata();
+  void check_invariants() const;
+  /// Returns how many bytes that has changed.
+  [[nodiscard]] Result<std::uint64_t> put_back(const os::Fd& writable,
+                                               const OldBytes::Sectors& sectors) const;
 
   os::Fd file_;
   std::string path_;
@@ -63,8 +70,9 @@ class UnsyncedFile {
   /// That a resize has asked for, or that a rename has saved. File systems change such a size in one step.
   std::int64_t grown_size_ = 0;
   std::int64_t renamed_size_ = 0;
-  Sectors old_sectors_;      ///< below `synced_size_`
-  Sectors renamed_sectors_;  ///< as the rename has saved them, below `renamed_size_`
+  OldBytes old_;      ///< below `synced_size_`
+  OldBytes renamed_;  ///< as the rename has saved them, below `renamed_size_`
+  OldBytes dropped_;  ///< by a failed sync. No byte is also in `old_`.
 };
 
 }  // namespace ordeal::agent

@@ -1,5 +1,6 @@
 #include "nemesis/agent/calls/unsynced_names.h"
 
+#include "common/check.h"
 #include "os/files.h"
 
 #include <fcntl.h>
@@ -65,6 +66,7 @@ std::optional<FileId> UnsyncedNames::remember(const std::string& path) {
   const FileId file = FileId::of(status_of(entry));
   Folder& folder = folders_.try_emplace(id, Folder{std::move(handle), parent}).first->second;
   if (folder.entries.try_emplace(whole.filename(), std::move(entry)).second) held_.insert(file);
+  folder.groups.try_emplace(whole.filename(), ++last_group_);
   return id;
 }
 
@@ -79,8 +81,50 @@ void UnsyncedNames::before_change(const std::vector<std::string>& paths) {
     if (!folder) return sync_all();
     changed.push_back(*folder);
   }
-  if (changed.front() != changed.back())
-    ties_.insert({{changed.front(), changed.back()}, {changed.back(), changed.front()}});
+  const auto group_of = [&](FileId folder, const std::filesystem::path& path) {
+    return folders_.at(folder).groups.at(path.filename());
+  };
+  merge(group_of(changed.front(), paths.front()), group_of(changed.back(), paths.back()));
+  if (changed.front() == changed.back()) return;
+  merge(group_of(changed.front(), paths.front()), kTreeGroup);
+  ties_.insert({{changed.front(), changed.back()}, {changed.back(), changed.front()}});
+}
+
+void UnsyncedNames::merge(Group one, Group other) {
+  if (one == other) return;
+  for (auto& [id, folder] : folders_) {
+    for (auto& [name, group] : folder.groups) {
+      if (group == std::max(one, other)) group = std::min(one, other);
+    }
+  }
+}
+
+void UnsyncedNames::choose_survivors(Rng& rng) {
+  std::set<Group> changed;
+  std::set<Group> of_tree;
+  for (const auto& [id, folder] : folders_) {
+    ORDEAL_CHECK(folder.groups.size() == folder.entries.size());
+    for (const auto& [name, old] : folder.entries) {
+      const struct stat was = status_of(old);
+      const struct stat now = status_of(open_entry(folder.handle, name));
+      if (FileId::of(was) == FileId::of(now)) continue;
+      (S_ISDIR(was.st_mode) || S_ISDIR(now.st_mode) ? of_tree : changed).insert(folder.groups.at(name));
+    }
+  }
+  for (const Group group : of_tree) {
+    changed.erase(group);
+    changed.insert(kTreeGroup);
+  }
+  // A sync that is missing altogether shows best if everything is undone.
+  if (changed.empty() || rng.chance(1, 3)) return;
+  std::set<Group> kept = changed;
+  while (kept == changed) std::erase_if(kept, [&](Group) { return rng.chance(1, 2); });
+  if (kept.contains(kTreeGroup)) kept.merge(of_tree);
+  for (auto& [id, folder] : folders_) {
+    for (const auto& [name, group] : folder.groups) {
+      if (kept.contains(group)) folder.entries.erase(name);
+    }
+  }
 }
 
 void UnsyncedNames::sync(FileId folder) {
@@ -173,8 +217,10 @@ Status UnsyncedNames::bring_back_entries(FileId folder, const os::Fd& into) {
   return {};
 }
 
-Result<std::vector<std::string>> UnsyncedNames::lose() {
+Result<std::vector<std::string>> UnsyncedNames::lose(Rng rng) {
   std::vector<std::string> lines;
+  forget_lost_folders();
+  choose_survivors(rng);
   forget_lost_folders();
   if (folders_.empty()) return lines;
   // All names are cleared first, because a file may have moved from one of them to another.

@@ -1,8 +1,7 @@
 // Random programs of real file calls run under the real filter. A model says what POSIX has promised them.
 
-#include "nemesis/agent/calls/listener.h"
 #include "os/files.h"
-#include "os/process.h"
+#include "tests/nemesis/agent/filtered_calls.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -31,6 +30,7 @@ struct Inode {
   Entries entries = {};
   Entries synced_entries = {};
   std::vector<Inode*> tied = {};  ///< by a rename
+  bool was_linked = false;
 
   void sync() {
     synced = live;
@@ -80,12 +80,7 @@ class Program {
     for (const auto& inode : all_) inode->sync();
   }
 
-  /// By path. Null: a folder.
-  [[nodiscard]] std::map<std::string, const Inode*> tree(Entries Inode::*which) const {
-    std::map<std::string, const Inode*> files;
-    list(*all_.front(), which, folder_, files);
-    return files;
-  }
+  [[nodiscard]] const Inode& root() const { return *all_.front(); }
 
  private:
   struct Place {
@@ -97,15 +92,6 @@ class Program {
       return parent->entries.contains(name) ? parent->entries.at(name) : nullptr;
     }
   };
-
-  static void list(const Inode& folder, Entries Inode::*which, const std::string& path,
-                   std::map<std::string, const Inode*>& files) {
-    for (const auto& [name, inode] : folder.*which) {
-      const std::string below = fs::path(path) / name;
-      files[below] = inode->is_folder ? nullptr : inode.get();
-      list(*inode, which, below, files);
-    }
-  }
 
   Place draw_place() {
     Place place{all_.front().get(), "", folder_};
@@ -145,7 +131,9 @@ class Program {
   void write(const Place& place, Inode& inode) {
     std::string bytes(1 + rng_.below(1500), '\0');
     for (char& byte : bytes) byte = static_cast<char>(1 + rng_.below(255));
-    const int flags = (rng_.chance(1, 2) ? O_APPEND : 0) | (rng_.chance(1, 10) ? O_DSYNC : 0);
+    // Then a durable write covers the whole file. RangeProgram has the other cases.
+    const bool is_one_block = inode.live.size() + bytes.size() <= kBlockBytes;
+    const int flags = (rng_.chance(1, 2) ? O_APPEND : 0) | (is_one_block && rng_.chance(1, 10) ? O_DSYNC : 0);
     const std::size_t at = (flags & O_APPEND) != 0 ? inode.live.size() : rng_.below(inode.live.size() + 1);
     const os::Fd file(open(place.path.c_str(), O_WRONLY | flags));
     const std::array parts = {iovec{bytes.data(), 1}, iovec{bytes.data() + 1, bytes.size() - 1}};
@@ -182,8 +170,10 @@ class Program {
       EXPECT_FALSE(os::Fd(open(path, O_WRONLY | O_CREAT | O_EXCL | O_TRUNC, 0644)).open());
     }
     if (choice == 13) write_by_mapping(place, *inode);
-    if (const Place other = draw_place(); choice == 14 && link(path, other.path.c_str()) == 0)
+    if (const Place other = draw_place(); choice == 14 && link(path, other.path.c_str()) == 0) {
       other.parent->entries[other.name] = inode;
+      inode->was_linked = true;
+    }
     if (choice == 15 && rng_.chance(1, 4)) sync_all();
   }
 
@@ -192,47 +182,35 @@ class Program {
   std::vector<std::shared_ptr<Inode>> all_ = {std::make_shared<Inode>(Inode{true})};
 };
 
-class UnsyncedChangesTest : public testing::Test {
+/// Whether each name stands for its synced or its present inode, with exactly the synced content.
+bool is_left_by_strict_loss(const fs::path& path, const Inode* inode) {
+  if (inode == nullptr || !fs::exists(path)) return inode == nullptr && !fs::exists(path);
+  if (inode->is_folder != fs::is_directory(path)) return false;
+  if (!inode->is_folder) return *os::read_file(path) == inode->synced;
+  std::ptrdiff_t names = 0;
+  for (const char* name : {"a", "b", "c", "d"}) {
+    const auto fits = [&](const Entries& entries) {
+      return is_left_by_strict_loss(path / name, entries.contains(name) ? entries.at(name).get() : nullptr);
+    };
+    if (!fits(inode->synced_entries) && !fits(inode->entries)) return false;
+    names += fs::exists(path / name) ? 1 : 0;
+  }
+  return names == std::distance(fs::directory_iterator(path), {});
+}
+
+/// By path. Null: a folder.
+std::map<std::string, const Inode*> tree(const Inode& folder, Entries Inode::*which, const fs::path& path) {
+  std::map<std::string, const Inode*> files;
+  for (const auto& [name, inode] : folder.*which) {
+    files[path / name] = inode->is_folder ? nullptr : inode.get();
+    files.merge(tree(*inode, which, path / name));
+  }
+  return files;
+}
+
+class UnsyncedChangesTest : public FilteredCalls {
  protected:
-  /// ORDEAL_SEEDS may ask for more.
-  static std::uint64_t seeds() {
-    return std::max<std::uint64_t>(300, std::strtoull(os::variable("ORDEAL_SEEDS").c_str(), nullptr, 10));
-  }
-
-  void SetUp() override {
-    if (const int error = os::try_file_call_filter(); error != 0)
-      GTEST_SKIP() << os::explain_filter_error(error);
-    // In memory, where a sync costs nothing.
-    std::string pattern = fs::canonical("/dev/shm") / "ordeal-power-XXXXXX";
-    ASSERT_NE(mkdtemp(pattern.data()), nullptr);
-    root_ = pattern;
-    data_ = root_ + "/data";
-  }
-  void TearDown() override {
-    if (!root_.empty()) fs::remove_all(root_);
-  }
-
-  /// A filter holds only for the thread that loads it.
-  Loss lose_after(const std::function<void()>& calls, PowerShape shape, std::uint64_t seed) {
-    FileCallListener listener(data_, "");
-    listener.start(data_, Status());
-    listener.with_changes([](UnsyncedChanges& changes) { changes.begin(); });
-    std::thread([&] {
-      const sockaddr_un address = os::file_call_address(data_);
-      const os::Fd agent(socket(AF_UNIX, SOCK_STREAM, 0));
-      ASSERT_EQ(connect(agent.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
-      ASSERT_TRUE(os::receive_byte(agent.get()));
-      ASSERT_TRUE(os::send_byte(agent.get(), 0, os::Fd(os::load_file_call_filter(os::kFilterChanges)).get()));
-      calls();
-    }).join();
-    const Result<Loss> loss =
-        listener.with_changes([&](UnsyncedChanges& changes) { return changes.lose(shape, Rng(seed)); });
-    EXPECT_TRUE(loss.ok()) << loss.error().message;
-    return loss.ok() ? *loss : Loss();
-  }
-
-  /// Checks the names, and gives each file's content to `check`.
-  void run_programs(PowerShape shape, const std::function<void(const Inode&, const std::string&)>& check) {
+  void check_roots(PowerShape shape, const std::function<void(const Inode&)>& check) {
     for (std::uint64_t seed = 1; seed <= seeds() && !HasFailure(); ++seed) {
       SCOPED_TRACE(fmt::format("seed {}", seed));
       fs::remove_all(data_);
@@ -243,7 +221,14 @@ class UnsyncedChangesTest : public testing::Test {
           step == 30 ? program.sync_all() : program.step();
       };
       lose_after(calls, shape, seed);
-      auto expected = program.tree(shape == PowerShape::kStrict ? &Inode::synced_entries : &Inode::entries);
+      check(program.root());
+    }
+  }
+
+  /// Checks that all names have survived, and gives each file's content to `check`.
+  void run_programs(PowerShape shape, const std::function<void(const Inode&, const std::string&)>& check) {
+    check_roots(shape, [&](const Inode& root) {
+      auto expected = tree(root, &Inode::entries, data_);
       for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data_)) {
         SCOPED_TRACE(entry.path());
         const auto file = expected.extract(entry.path());
@@ -252,18 +237,26 @@ class UnsyncedChangesTest : public testing::Test {
         if (file.mapped() != nullptr) check(*file.mapped(), *os::read_file(entry.path()));
       }
       EXPECT_TRUE(expected.empty()) << expected.begin()->first << " is lost";
-    }
+    });
   }
-
-  std::string root_;
-  std::string data_;
 };
 
-TEST_F(UnsyncedChangesTest, AStrictLossLeavesExactlyWhatWasSynced) {
+TEST_F(UnsyncedChangesTest, AStrictLossLeavesExactlyTheSyncedDataUnderOldOrNewNames) {
   int changed = 0;
-  run_programs(PowerShape::kStrict, [&](const Inode& file, const std::string& left) {
-    EXPECT_TRUE(left == file.synced) << left.size() << " bytes of " << file.synced.size();
-    changed += file.live != file.synced ? 1 : 0;
+  check_roots(PowerShape::kStrict, [&](const Inode& root) {
+    EXPECT_TRUE(is_left_by_strict_loss(data_, &root));
+    std::set<std::string> left;
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(data_)) {
+      if (!entry.is_directory()) left.insert(*os::read_file(entry.path()));
+    }
+    const auto live = tree(root, &Inode::entries, data_);
+    for (const auto& [path, file] : tree(root, &Inode::synced_entries, data_)) {
+      if (file == nullptr) continue;
+      changed += file->live != file->synced ? 1 : 0;
+      const bool is_named = std::ranges::count(live, file, [](const auto& each) { return each.second; }) > 0;
+      EXPECT_TRUE(!is_named || file->was_linked || left.contains(file->synced))
+          << "renames have lost " << path;
+    }
   });
   EXPECT_GT(changed, 100);
 }
