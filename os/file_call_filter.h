@@ -7,6 +7,9 @@
 // 2. The supervisor sends one byte with the listener. If it could not load the filter, the byte is the errno.
 // 3. An agent that ends in good order answers all waiting calls, and sends kStopsListening.
 //
+// After a program has failed, its supervisor connects again, and sends kHasFailed in step 2. The agent
+// answers kTryAgain if the node is still starting, and may have failed because io_uring was refused.
+//
 // This file uses the standard library alone, because the supervisor is static.
 
 #include "os/fd.h"
@@ -30,6 +33,8 @@ inline constexpr std::string_view kFilterSends = ",sends";
 
 inline constexpr char kWillListen = 'y';
 inline constexpr char kStopsListening = 'q';
+inline constexpr char kHasFailed = '\xff';  ///< not an errno
+inline constexpr char kTryAgain = 'a';
 
 enum class FileCallKind : std::uint8_t {
   kWrite,

@@ -12,6 +12,7 @@
 #include "controller/env/doctor.h"
 #include "controller/env/driver/driver.h"
 #include "controller/env/driver/file_call_watch.h"
+#include "controller/env/driver/listener_effects.h"
 #include "controller/env/namespaces.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/listed_faults.h"
@@ -183,6 +184,7 @@ class Campaign {
     cluster_options.stops_by_kill = options_.is_brief;
     cluster_options.defers_removal = secrets_.empty();
     cluster_options.log_directory = folders_.logs();
+    may_listen_ = !system_kind(plan).runs_on_pipes && !env::file_call_environment(cluster_options).empty();
     env::ask_for_holders(plan, cluster_options);
     return options_.place->start(std::move(cluster_options));
   }
@@ -320,8 +322,11 @@ class Campaign {
     // A history that cannot be written is like an operator who asks to end: heal, and stop.
     hooks.interrupted = [&] { return env::interrupts() + (recorder_->failure() ? 1U : 0U); };
     hooks.on_counts = [&](NodeCounts counts) { info_.counts = std::move(counts); };
-    if (env::may_lose_power(options_.plan))
-      hooks.before_load = [&] { return env::make_data_durable(cluster); };
+    hooks.before_load = [&] {
+      for (const std::string& note : may_listen_ ? env::end_node_starts(cluster) : std::vector<std::string>())
+        observer_.note(NoteKind::kSetup, "note: " + note);
+      return env::may_lose_power(options_.plan) ? env::make_data_durable(cluster) : Status();
+    };
     hooks.watches_calls = lists_file_calls();
     hooks.lists_sends = options_.lists_sends;
     hooks.mask_path = path_mask();
@@ -386,6 +391,7 @@ class Campaign {
   env::RunFolders folders_;
   report::RunInfo info_;
   std::unique_ptr<env::Cluster> cluster_;
+  bool may_listen_ = false;  ///< to the nodes' file calls
   verdict::RealEvidence real_;
   std::optional<Recorder> recorder_;
   RoundLogs round_logs_;

@@ -120,6 +120,10 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
     return calls_.await_held(
         [reply](const boost::json::object& held) { reply(ok(boost::json::serialize(held))); });
   }
+  if (target == "/file-calls/started") {
+    if (request.method != "POST") return reply(not_allowed(request, "POST"));
+    return reply(ok(fmt::format(R"({{"io_uring":"{}"}})", calls_.end_start())));
+  }
   if (target == "/connections") return connections(request, reply);
   if (target == "/resolve") return resolve(request, reply);
   if (target == "/caller") {

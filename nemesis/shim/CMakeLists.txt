@@ -3,7 +3,7 @@ ordeal_library(shim HEADERS clocks.h durable_size.h find_library.h linkage.h rec
 # Preloaded into any program, so it brings nothing along but the C library. A sanitizer's own library must come first in a
 # program, so there is none in such a build, and agents say that they cannot do these faults.
 if(NOT ORDEAL_SANITIZE)
-  add_library(ordeal-shim SHARED library.cc clock_hooks.cc disk_hooks.cc library.h)
+  add_library(ordeal-shim SHARED library.cc clock_hooks.cc disk_hooks.cc restart_hooks.cc library.h)
   ordeal_compile_options(ordeal-shim)
   target_include_directories(ordeal-shim PRIVATE ${PROJECT_SOURCE_DIR})
   target_compile_features(ordeal-shim PRIVATE cxx_std_20)

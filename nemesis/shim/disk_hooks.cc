@@ -91,11 +91,19 @@ void note_write(int descriptor) {
   if (look_at_file(descriptor, "", file)) slot.compare_exchange_strong(word, file.tag | file.size);
 }
 
+template <class Call>
+auto uninterrupted(int file, Call call) {
+  for (;;) {
+    const auto result = call();
+    if (result != -1 || !was_interrupted_needlessly(file)) return result;
+  }
+}
+
 template <class Sync>
 int sync_and_note(int descriptor, Sync next) {
   WrittenFile before;
   const bool watched = is_watched(descriptor, before);
-  const int result = next(descriptor);
+  const int result = uninterrupted(descriptor, [&] { return next(descriptor); });
   if (result != 0 || !watched) return result;
   std::atomic<std::uint64_t>& slot = record()->written[before.slot];
   const std::uint64_t synced = before.tag | before.size;
@@ -181,7 +189,7 @@ int sync_by_number(long number, int file) {
 }
 
 int sync_file_system(int file) {
-  const auto result = static_cast<int>(raw_syscall(SYS_syncfs, file));
+  const auto result = static_cast<int>(uninterrupted(file, [&] { return raw_syscall(SYS_syncfs, file); }));
   if (result == 0) note_all_durable();
   return result;
 }
@@ -189,7 +197,7 @@ int sync_file_system(int file) {
 long write_with_flags(int file, long parts, long count, long at, int flags) {
   if (!before_write(file)) return -1;
   note_write_flags(file, flags);
-  return raw_syscall(SYS_pwritev2, file, parts, count, at, 0, flags);
+  return uninterrupted(file, [&] { return raw_syscall(SYS_pwritev2, file, parts, count, at, 0, flags); });
 }
 
 }  // namespace ordeal::shim
@@ -197,11 +205,11 @@ long write_with_flags(int file, long parts, long count, long at, int flags) {
 using namespace ordeal::shim;
 
 // Each calls the C library's function of the same name when the disk lets it.
-#define ORDEAL_DISK_HOOK(result, name, before, parameters, arguments) \
-  ORDEAL_HOOK result name parameters {                                \
-    using Function = result parameters;                               \
-    static Function* const next = next_function<Function>(#name);     \
-    return before(file) ? next arguments : -1;                        \
+#define ORDEAL_DISK_HOOK(result, name, before, parameters, arguments)               \
+  ORDEAL_HOOK result name parameters {                                              \
+    using Function = result parameters;                                             \
+    static Function* const next = next_function<Function>(#name);                   \
+    return before(file) ? uninterrupted(file, [&] { return next arguments; }) : -1; \
   }
 
 ORDEAL_HOOK int fsync(int file) {
@@ -215,7 +223,7 @@ ORDEAL_HOOK int fdatasync(int file) {
 }
 
 ORDEAL_HOOK void sync() noexcept {
-  raw_syscall(SYS_sync);
+  TEMP_FAILURE_RETRY(raw_syscall(SYS_sync));
   note_all_durable();
 }
 
@@ -225,7 +233,7 @@ ORDEAL_HOOK int syncfs(int file) noexcept {
 
 ORDEAL_HOOK int msync(void* address, size_t size, int flags) {
   static auto* const next = next_function<int(void*, size_t, int)>("msync");
-  const int result = next(address, size, flags);
+  const auto result = static_cast<int>(TEMP_FAILURE_RETRY(next(address, size, flags)));
   if (result == 0 && (flags & MS_SYNC) != 0) note_all_durable();
   return result;
 }
@@ -263,7 +271,7 @@ ORDEAL_DISK_HOOK(ssize_t, pread64, before_read, (int file, void* bytes, size_t s
 ORDEAL_HOOK int statvfs(const char* __restrict path, struct statvfs* __restrict stats) noexcept {
   using Function = int(const char*, struct statvfs*);
   static Function* const next = next_function<Function>("statvfs");
-  const int result = next(path, stats);
+  const auto result = static_cast<int>(TEMP_FAILURE_RETRY(next(path, stats)));
   if (result == 0) leave_no_room(path, stats);
   return result;
 }
@@ -271,7 +279,7 @@ ORDEAL_HOOK int statvfs(const char* __restrict path, struct statvfs* __restrict 
 ORDEAL_HOOK int statvfs64(const char* __restrict path, struct statvfs64* __restrict stats) noexcept {
   using Function = int(const char*, struct statvfs64*);
   static Function* const next = next_function<Function>("statvfs64");
-  const int result = next(path, stats);
+  const auto result = static_cast<int>(TEMP_FAILURE_RETRY(next(path, stats)));
   if (result == 0) leave_no_room(path, stats);
   return result;
 }

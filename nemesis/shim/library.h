@@ -28,6 +28,9 @@ namespace ordeal::shim {
 [[nodiscard]] int sync_file_system(int file);
 [[nodiscard]] long write_with_flags(int file, long parts, long count, long at, int flags);
 
+/// After a call on this descriptor has failed: whether only the listener can have caused its EINTR.
+[[nodiscard]] bool was_interrupted_needlessly(int file);
+
 /// The true time, past every hook.
 [[nodiscard]] std::int64_t true_time(clockid_t clock);
 

@@ -21,13 +21,19 @@ namespace {
 constexpr useconds_t kConnectAgainUs = 5000;
 constexpr int kAttemptsInSilence = 1000;
 
-os::Fd connect_to_agent(const std::string& pid_file) {
+/// Closed: no agent listens.
+os::Fd try_to_connect(const std::string& pid_file) {
   const sockaddr_un address = os::file_call_address(pid_file);
+  os::Fd agent(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (connect(agent.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) agent.close();
+  return agent;
+}
+
+os::Fd connect_to_agent(const std::string& pid_file) {
   for (int attempt = 1;; ++attempt, usleep(kConnectAgainUs)) {
     if (attempt == kAttemptsInSilence)
       std::fputs("the node waits for its agent, which has to answer its file calls\n", stderr);
-    os::Fd agent(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    if (connect(agent.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) return agent;
+    if (os::Fd agent = try_to_connect(pid_file); agent.open()) return agent;
   }
 }
 
@@ -79,6 +85,16 @@ void submit_file_calls(const std::string& pid_file) {
     _exit(0);
   }
   if (parent > 0) waitpid(parent, nullptr, 0);
+}
+
+bool ask_for_io_uring(const std::string& pid_file) {
+  const os::Fd agent = try_to_connect(pid_file);
+  const timeval limit{2, 0};
+  if (setsockopt(agent.get(), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) != 0 ||
+      !os::receive_byte(agent.get()) || !os::send_byte(agent.get(), os::kHasFailed))
+    return false;
+  const std::optional<os::ReceivedByte> answer = os::receive_byte(agent.get());
+  return answer && answer->byte == os::kTryAgain;
 }
 
 }  // namespace ordeal::supervisor

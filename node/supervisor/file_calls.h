@@ -13,4 +13,8 @@ namespace ordeal::supervisor {
 /// Requires: no other thread runs, and the parent adopts orphans and ends them with the replica.
 void submit_file_calls(const std::string& pid_file);
 
+/// After a program has failed. True: the agent had refused it io_uring during the node's start, and allows
+/// that from now on.
+[[nodiscard]] bool ask_for_io_uring(const std::string& pid_file);
+
 }  // namespace ordeal::supervisor

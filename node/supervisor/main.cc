@@ -27,7 +27,7 @@ constexpr const char* kUsage =
     "With --container PID-FILE SETTING... -- COMMAND..., supervise the program of a container.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
-void run(const std::string& file) {
+void run(const std::string& file, const std::string& pid_file) {
   std::ifstream stream(file);
   std::ostringstream text;
   text << stream.rdbuf();
@@ -40,7 +40,7 @@ void run(const std::string& file) {
     std::fprintf(stderr, "ordeal-supervisor: %s: %s\n", file.c_str(), read.problem.c_str());
     _exit(kBadArguments);
   }
-  _exit(ordeal::supervisor::run_task(read.task));
+  _exit(ordeal::supervisor::run_task(read.task, pid_file));
 }
 
 int supervise_container(const std::string& pid_file, const std::vector<std::string>& words) {
@@ -54,8 +54,9 @@ int supervise_container(const std::string& pid_file, const std::vector<std::stri
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "\n%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
   };
-  return ordeal::supervisor::supervise(
-      {pid_file, [&] { _exit(ordeal::supervisor::run_task(read.task)); }, log, /*exits_when_asked=*/false});
+  return ordeal::supervisor::supervise({pid_file,
+                                        [&] { _exit(ordeal::supervisor::run_task(read.task, pid_file)); },
+                                        log, /*exits_when_asked=*/false});
 }
 
 }  // namespace
@@ -99,5 +100,6 @@ int main(int argc, char** argv) {
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
   };
-  return ordeal::supervisor::supervise({pid_file, [&] { run(task); }, log, /*exits_when_asked=*/false});
+  return ordeal::supervisor::supervise(
+      {pid_file, [&] { run(task, pid_file); }, log, /*exits_when_asked=*/false});
 }

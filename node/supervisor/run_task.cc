@@ -1,6 +1,7 @@
 #include "node/supervisor/run_task.h"
 
 #include "node/supervisor/children.h"
+#include "node/supervisor/file_calls.h"
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/spawn.h"
 
@@ -97,7 +98,7 @@ bool sync_path(std::filesystem::path path) {
 
 class Runner {
  public:
-  explicit Runner(const Task& task) : task_(task) {}
+  Runner(const Task& task, const std::string& pid_file) : task_(task), pid_file_(pid_file) {}
 
   int run() {
     prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -243,6 +244,8 @@ class Runner {
     } else {
       std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);
     }
+    // Ignored: it starts again in any case.
+    if (code != 0) static_cast<void>(ask_for_io_uring(pid_file_));
     nanosleep(&kRestartDelay, nullptr);
     running.log_start = end_of_log(running.log);
     running.process = launch(launch_of(running.listed->command, running.log));
@@ -302,6 +305,7 @@ class Runner {
   }
 
   const Task& task_;
+  const std::string& pid_file_;
   std::optional<User> user_;
   std::vector<Running> processes_;
   pid_t step_ = 0;
@@ -313,8 +317,8 @@ class Runner {
 
 }  // namespace
 
-int run_task(const Task& task) {
-  return Runner(task).run();
+int run_task(const Task& task, const std::string& pid_file) {
+  return Runner(task, pid_file).run();
 }
 
 }  // namespace ordeal::supervisor

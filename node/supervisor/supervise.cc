@@ -94,6 +94,14 @@ class Supervisor {
     const ProgramEnd end{.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
                          .exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
                          .finished = status == 0 && !supervision_.exits_when_asked};
+    if (is_first_ && (end.exit_code != 0 || is_crash_signal(end.signal)) &&
+        ask_for_io_uring(supervision_.pid_file)) {
+      supervision_.log("the replica did not start without io_uring, and is started again with it");
+      note_.replica = 0;
+      --note_.incarnation;
+      return start();
+    }
+    is_first_ = false;
     supervision_.log("replica " + std::to_string(note_.replica) + " ended with " + end.how() +
                      print_end_record(end));
     note_.replica = 0;
@@ -107,6 +115,7 @@ class Supervisor {
   }
 
   int stop() {
+    is_first_ = false;
     if (note_.replica != 0) {
       kill(static_cast<pid_t>(note_.replica), SIGTERM);
       // A paused replica takes no SIGTERM.
@@ -154,6 +163,7 @@ class Supervisor {
   bool noted_ = false;  ///< the file could be written once
   bool stale_ = false;  ///< it does not hold the note
   bool failed_ = false;
+  bool is_first_ = true;  ///< no replica has ended or was asked to
 };
 
 }  // namespace

@@ -5,6 +5,7 @@ The variable ORDEAL_ENV names the environment. It is `local` by default.
 
 import concurrent.futures
 import contextlib
+import ctypes
 import json
 import os
 import pathlib
@@ -17,7 +18,7 @@ import unittest
 HERE = pathlib.Path(__file__).resolve().parent
 ORDEAL = os.path.abspath(sys.argv.pop(1))
 ENVIRONMENT = os.environ.get("ORDEAL_ENV", "local")
-VALID, INVALID, REFUSED, NO_ENVIRONMENT = 0, 1, 254, 255
+VALID, INVALID, VACUOUS, REFUSED, NO_ENVIRONMENT = 0, 1, 2, 254, 255
 
 
 def at_call(call, fault, times=(1,), more=""):
@@ -34,9 +35,11 @@ FAULTS = {
     "kill": at_call("write", "kill", (1, 3)),
     "short": ["at: 1s, for: 1s, fault: disk, shape: short-write, share: 30%", KILL_LATER],
     "error": ["at: 1s, for: 1s, fault: disk, shape: error, share: 20%", KILL_LATER],
+    "sync": ["at: 1s, for: 1s, fault: disk, shape: sync-error, calls: 1", "at: 4s, for: 100ms, fault: power"],
 }
 FOUND_BY = {"log-no-rollback": "full", "log-strict-tail": "torn", "rename-no-folder-sync": "strict",
-            "rename-no-file-sync": "strict", "create-no-folder-sync": "strict", "overwrite": "kill"}
+            "rename-no-file-sync": "strict", "create-no-folder-sync": "strict", "overwrite": "kill",
+            "log-syncs-again": "sync"}
 
 
 class Run:
@@ -148,6 +151,18 @@ class Short(Disks):
                          {"[Errno 5] Input/output error: 'state.tmp' -> 'state'"})
         self.assertIn("failed 1 call", self.expect(VALID, read).words)
 
+    def test_the_listener_accuses_nobody_and_hides_nothing(self):
+        loss = FAULTS["strict"][:1]
+        styles = "rename+timer", "rename-no-file-sync+ring", "log+needs-ring"
+        timer, ring, needed = side_by_side(*(lambda one=one: store(one, loss, seconds=3) for one in styles))
+        self.expect(VALID, timer)
+        self.assertIn("io_uring was refused to n1", self.expect(INVALID, ring).words)
+        if ENVIRONMENT != "local" or ctypes.CDLL(None).syscall(425, 4, ctypes.create_string_buffer(120)) < 0:
+            self.skipTest("io_uring cannot be allowed here")
+        self.assertIn(needed.code, (VALID, VACUOUS), needed.said)
+        self.assertIn("n1 did not start without io_uring", needed.words)
+        self.assertIn("durability, because the system uses io_uring", needed.words)
+
     def test_no_call_waits_for_an_agent_that_has_gone(self):
         for ending, survives in (signal.SIGTERM, True), (signal.SIGKILL, False):
             with self.subTest(ending), Pair() as pair:
@@ -160,6 +175,10 @@ class Short(Disks):
 
 
 class Styles(Disks):
+    def test_an_exit_after_an_interrupted_call_is_not_a_crash(self):
+        run = self.expect(VACUOUS, store("rename+stdio-timer", FAULTS["strict"][:1]))
+        self.assertIn("SA_RESTART", run.words)
+
     def test_each_bug_is_found_every_time(self):
         styles = 3 * list(FOUND_BY)
         runs = side_by_side(*(lambda style=style: store(style, FAULTS[FOUND_BY[style]]) for style in styles))

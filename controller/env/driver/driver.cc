@@ -1,6 +1,7 @@
 #include "controller/env/driver/driver.h"
 
 #include "controller/env/driver/file_call_watch.h"
+#include "controller/env/driver/listener_effects.h"
 #include "controller/env/driver/run_queue.h"
 #include "controller/env/wire/line_channel.h"
 #include "controller/env/wire/transport.h"
@@ -202,6 +203,12 @@ void Driver::look_around() {
 void Driver::tell_deaths() {
   for (Cluster::Death& death : cluster_.deaths()) {
     if (finished_) return;
+    if (auto excuse = death.replica ? blame_listener(cluster_, *death.replica) : std::nullopt) {
+      death.replica->outside = true;  // So the outage that follows is not the system's either.
+      step(Trouble{death.node, *std::move(excuse)});
+      end_without_clients();
+      if (finished_) return;
+    }
     step(death.replica ? RunInput(*std::move(death.replica))
                        : RunInput(Trouble{death.node, std::move(death.reason)}));
     if (clients_.contains(death.node)) end_without_clients();

@@ -145,6 +145,11 @@ void FileCallListener::accept_replica() {
   os::Fd connection = std::move(greeted_);
   std::optional<os::ReceivedByte> answer = os::receive_byte(connection.get());
   if (!answer) return;
+  if (answer->byte == os::kHasFailed) {
+    if (!has_started_ && ring_ == Ring::kRefused && os::send_byte(connection.get(), os::kTryAgain))
+      ring_ = Ring::kAllowed;
+    return;
+  }
   if (!answer->descriptor.open()) {
     listening_ = Error{ErrorCode::kUnsupported, os::explain_filter_error(answer->byte)};
     return spdlog::warn("cannot follow the node's file calls: {}", listening_.error().message);
@@ -155,6 +160,8 @@ void FileCallListener::accept_replica() {
   calls_ = std::move(answer->descriptor);
   ioctl(calls_.get(), kSetListenerFlags, 1UL);  // Ignored: an older kernel is only slower.
   listening_ = Status();
+  last_call_.reset();
+  interrupted_ = 0;
   points_.node_started();
   changes_.node_started();
 }
@@ -171,6 +178,12 @@ void FileCallListener::take_call() {
   seccomp_notif seen{};
   // It fails if the caller was interrupted or has died. Otherwise only SIGKILL frees it before the answer.
   if (ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_RECV, &seen) != 0) return;
+  interrupted_ += seen.id - last_call_.value_or(seen.id - 1) - 1;  // Linux numbers them in order.
+  last_call_ = seen.id;
+  if (seen.data.nr == SYS_io_uring_setup) {
+    if (ring_ == Ring::kUnused) ring_ = has_started_ ? Ring::kAllowed : Ring::kRefused;
+    if (ring_ == Ring::kRefused) return os::answer_file_call(calls_.get(), seen.id, -EPERM);
+  }
   FileCall call = read_file_call(seen, data_, root_);
   const MonotonicTime now = os::monotonic_now();
   if (const std::string_view name = call.name(); !name.empty()) {
@@ -284,6 +297,12 @@ Status FileCallListener::is_listening() const {
   return listening_;
 }
 
+std::string_view FileCallListener::end_start() {
+  const std::scoped_lock lock(mutex_);
+  has_started_ = true;
+  return ring_ == Ring::kUnused ? "unused" : ring_ == Ring::kRefused ? "refused" : "allowed";
+}
+
 void FileCallListener::set_holds(const WantedHolds& wanted) {
   const std::scoped_lock lock(mutex_);
   if (!load_start_) load_start_ = os::monotonic_now() - wanted.elapsed;
@@ -311,7 +330,9 @@ void FileCallListener::tell_held() {
 
 boost::json::object FileCallListener::counts() const {
   const std::scoped_lock lock(mutex_);
-  return points_.counts();
+  boost::json::object counts = points_.counts();
+  counts["interrupted"] = interrupted_;
+  return counts;
 }
 
 void FileCallListener::set_faults(const std::vector<WantedFault>& faults, bool has_other_new) {

@@ -47,6 +47,10 @@ class FileCallListener {
   /// kUnsupported says why the node's calls do not come here.
   [[nodiscard]] Status is_listening() const;
 
+  /// The load begins, so a failure of the node is no longer one to start. Returns what became of io_uring:
+  /// "unused", "refused" or "allowed".
+  std::string_view end_start();
+
   void set_holds(const WantedHolds& wanted);
   /// Calls `tell` once, with the calls that are newly held, or after a second without any.
   void await_held(std::function<void(const boost::json::object&)> tell);
@@ -69,6 +73,9 @@ class FileCallListener {
   }
 
  private:
+  /// No filter sees the requests of io_uring, and most programs do without it if it is refused. It is refused
+  /// only to a node that first asks while it starts, because a later failure would count as a crash.
+  enum class Ring : std::uint8_t { kUnused, kRefused, kAllowed };
   enum class Stage : std::uint8_t {
     kHeld,
     kDelayed,
@@ -111,6 +118,10 @@ class FileCallListener {
   mutable std::mutex mutex_;  ///< for all below
   std::condition_variable call_waits_;
   bool is_stopping_ = false;
+  bool has_started_ = false;
+  Ring ring_ = Ring::kUnused;
+  std::optional<std::uint64_t> last_call_;  ///< the kernel's number of it
+  std::uint64_t interrupted_ = 0;           ///< calls of the last replica that ended before they were taken
   Status possible_;
   Status listening_ = Error{ErrorCode::kUnsupported, "the node was started without the filter of file calls"};
   os::Fd greeted_;     ///< a new replica that has not answered yet, perhaps because it is paused

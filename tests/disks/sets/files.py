@@ -1,6 +1,11 @@
-"""Keeps sets in files. The styles `log` and `rename` are correct, and each of the others has one bug."""
+"""Keeps sets in files. The styles `log` and `rename` are correct, and each of the others has one bug.
+
+A word after a plus names a habit that is not a bug, as in rename+timer.
+"""
+import ctypes
 import json
 import os
+import signal
 import sys
 import threading
 
@@ -8,6 +13,25 @@ from kit import serve
 
 ip, folder, style = sys.argv[1:]
 os.chdir(folder)
+style, _, habit = style.partition("+")
+libc = ctypes.CDLL(None, use_errno=True)
+if habit.endswith("ring"):
+    has_ring = libc.syscall(425, 4, ctypes.create_string_buffer(120)) >= 0
+    if habit == "needs-ring" and not has_ring:
+        sys.exit("no io_uring")
+if habit.endswith("timer"):
+    libc.fopen.restype = ctypes.c_void_p
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    signal.setitimer(signal.ITIMER_REAL, 0.0002, 0.0002)
+    for _ in range(300 if habit == "timer" else 0):
+        os.mkdir("scratch")
+        os.rmdir("scratch")
+    while habit == "stdio-timer" and os.path.exists("state"):
+        if not (stream := libc.fopen(b"scratch", b"w")):
+            print(os.strerror(ctypes.get_errno()), flush=True)
+            os._exit(1)
+        libc.fclose(ctypes.c_void_p(stream))
+    signal.setitimer(signal.ITIMER_REAL, 0)
 lock = threading.Lock()
 items = []
 if style.startswith("log"):
@@ -56,6 +80,8 @@ def append(item):
             record = record[os.write(log, record):]
         os.fsync(log)
     except OSError:
+        if style == "log-syncs-again":  # Bug: the second sync has nothing left to write.
+            return os.fsync(log)
         if style != "log-no-rollback":  # Bug: the written part stays, and replay stops there.
             try:
                 os.ftruncate(log, size)
