@@ -150,6 +150,18 @@ class Short(Wires):
                 self.assertEqual((said.stdout, said.returncode), (status, 0), (host, path, said.stderr))
             self.assertEqual(self.served(), ["GET /pay/2 0", "POST /other 1"])
 
+    def test_a_status_reaches_a_connection_that_is_kept_alive(self):
+        for is_older in True, False:
+            connection = http.client.HTTPConnection(NODE)
+            self.addCleanup(connection.close)
+            connection.request("GET", "/")
+            connection.getresponse().read()
+            if is_older:
+                self.inject("status", clients=True, method="POST")
+            connection.request("POST", "/", "pay")
+            self.assertEqual(connection.getresponse().status, 503)
+            self.assertEqual(self.served(), ["GET / 0"])
+
     def test_a_request_is_repeated_whole(self):
         for keys, curl, host in self.each_direction():
             self.inject("repeat", **keys)

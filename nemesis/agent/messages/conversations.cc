@@ -50,7 +50,7 @@ MonotonicTime Conversations::run_due(MonotonicTime now) {
     return due && *due <= now;
   };
   for (auto& [ends, connection] : connections_) {
-    if (has_come(connection.due)) end_stage(ends, connection);
+    while (has_come(connection.due)) time_out(ends, connection, now);
   }
   std::erase_if(connections_, [&](const auto& each) {
     return (each.second.stage == Stage::kPassing || each.second.stage == Stage::kAnswered) &&
@@ -63,11 +63,47 @@ MonotonicTime Conversations::run_due(MonotonicTime now) {
   return next_due_;
 }
 
+void Conversations::time_out(const Ends& ends, Connection& connection, MonotonicTime now) {
+  if (connection.stage == Stage::kAwaitingQuiet) return close_server(ends, connection);
+  if (connection.stage != Stage::kLosingReply || connection.is_reply_whole)
+    return end_stage(ends, connection);
+  actions_.forge({ends.second, ends.first, true, connection.reply_start, 0, Segment::kReset});
+  connection.stage = Stage::kCallerReset;
+  connection.due = now + kServerWorks;
+}
+
+/// To the server, an idle connection ends.
+void Conversations::close_server(const Ends& ends, Connection& connection) {
+  for (const QueuedPacket packet : std::exchange(connection.held, {})) actions_.drop(packet);
+  connection.stage = Stage::kAwaitingClose;
+  connection.due.reset();
+  actions_.forge({ends.first, ends.second, true, connection.request_start, connection.reply_start,
+                  Segment::kFin | Segment::kAck});
+}
+
+void Conversations::watch_server(const Ends& ends, Connection& connection, const Segment& segment) {
+  const bool has_sent_more = is_before(connection.reply_start, segment.end());
+  if (!has_sent_more && !segment.has(Segment::kFin | Segment::kReset)) return;
+  MessageRule& rule = rules_.at(connection.fault);
+  if (has_sent_more || connection.stage == Stage::kAwaitingQuiet) {
+    connection.pipelines = true;
+    --rule.chosen;
+    return end_stage(ends, connection);
+  }
+  ++rule.struck;
+  connection.stage = Stage::kAnswered;
+  const std::string reply = error_reply(rule.status);
+  actions_.forge({ends.second, ends.first, true, connection.reply_start, connection.request_end.value_or(0),
+                  Segment::kAck | Segment::kPush | Segment::kFin, reply});
+}
+
 void Conversations::end_stage(const Ends& ends, Connection& connection) {
   const auto& [caller, server] = ends;
-  if (connection.stage == Stage::kLosingReply) {
+  const bool has_closed = connection.stage == Stage::kAwaitingClose;
+  if (connection.stage == Stage::kLosingReply || connection.stage == Stage::kCallerReset || has_closed) {
     // Also the server is reset, or it would send the reply again.
-    actions_.forge({caller, server, true, connection.request_end.value_or(0), 0, Segment::kReset});
+    const std::uint32_t sent = has_closed ? connection.request_start + 1 : connection.request_end.value_or(0);
+    actions_.forge({caller, server, true, sent, 0, Segment::kReset});
     actions_.forge({server, caller, true, connection.reply_start, 0, Segment::kReset});
   }
   for (const QueuedPacket packet : std::exchange(connection.held, {})) actions_.accept(packet);
@@ -148,14 +184,18 @@ void Conversations::meet_request(Connection& connection, const Segment& segment,
     connection.stage = Stage::kAwaitingReply;
     if (rule.shape == MessageShape::kLoseReply || rule.shape == MessageShape::kRepeat || rule.delays_reply)
       return;
-    ++rule.struck;
     if (rule.shape == MessageShape::kStatus) {
-      connection.stage = Stage::kAnswered;
+      connection.stage = Stage::kAwaitingQuiet;
+      connection.due = connection.seen + kQuietFor;
+      connection.request_start = segment.sequence;
       connection.reply_start = segment.acknowledged;
-      // To the server, an idle connection ends.
-      return actions_.forge({segment.from, segment.to, true, segment.sequence, segment.acknowledged,
-                             Segment::kFin | Segment::kAck});
+      if (connection.is_seen_whole) close_server({segment.from, segment.to}, connection);
+      if (!connection.is_seen_whole || connection.has_server_data) return;
+      connection.stage = Stage::kAnswered;  // It is the connection's first request.
+      ++rule.struck;
+      return;
     }
+    ++rule.struck;
     connection.stage = Stage::kHolding;
     connection.holds_caller = true;
     connection.holds_server = rule.shape == MessageShape::kHold;
@@ -176,6 +216,7 @@ void Conversations::meet_reply(Connection& connection, const Segment& segment) {
   }
   const bool loses = rule.shape == MessageShape::kLoseReply;
   connection.reply_start = segment.sequence;
+  connection.is_reply_whole = is_reply_with_length(segment.data);
   connection.stage = loses ? Stage::kLosingReply : Stage::kHolding;
   connection.holds_caller = false;
   connection.holds_server = true;
@@ -207,6 +248,7 @@ void Conversations::take_segment(QueuedPacket packet, const Segment& segment, bo
   if (from_caller && segment.has(Segment::kSyn)) {
     end_stage(ends, connection);
     connection = {};
+    connection.is_seen_whole = true;
   }
   connection.seen = now;
   const bool is_reply = !from_caller && !segment.data.empty() && !is_interim_reply(segment.data);
@@ -224,15 +266,27 @@ void Conversations::take_segment(QueuedPacket packet, const Segment& segment, bo
     if (is_reply) meet_reply(connection, segment);
   }
   if (connection.due) next_due_ = std::min(next_due_, *connection.due);
+  connection.has_server_data = connection.has_server_data || is_reply;
+  if (!from_caller &&
+      (connection.stage == Stage::kAwaitingQuiet || connection.stage == Stage::kAwaitingClose))
+    watch_server(ends, connection, segment);
+  give_verdict(packet, ends, connection, segment, from_caller);
+}
+
+void Conversations::give_verdict(QueuedPacket packet, const Ends& ends, Connection& connection,
+                                 const Segment& segment, bool from_caller) {
+  if (connection.stage == Stage::kAwaitingClose) return actions_.drop(packet);
   if (connection.stage == Stage::kAnswered) {
     actions_.drop(packet);
     return answer(connection, segment, from_caller);
   }
-  if (connection.stage == Stage::kHolding &&
-      (from_caller ? connection.holds_caller : connection.holds_server))
+  if ((connection.stage == Stage::kAwaitingQuiet && from_caller) ||
+      (connection.stage == Stage::kHolding &&
+       (from_caller ? connection.holds_caller : connection.holds_server)))
     return connection.held.size() < kHeldPacketsMax ? connection.held.push_back(packet)
                                                     : actions_.drop(packet);
   const bool ends_it = segment.has(Segment::kFin | Segment::kReset);
+  if (connection.stage == Stage::kCallerReset && (!from_caller || ends_it)) return actions_.drop(packet);
   if (connection.stage == Stage::kLosingReply && !from_caller && (ends_it || !segment.data.empty()))
     return actions_.drop(packet);
   actions_.accept(packet);

@@ -44,6 +44,10 @@ class Conversations {
  public:
   /// A reset waits so long, because what TLS or HTTP/2 sends first may come before the request has arrived.
   static constexpr Duration kResetAfter = milliseconds(50);
+  /// The server is reset this much later than its caller, because its first data may be only a control frame.
+  static constexpr Duration kServerWorks = seconds(1);
+  /// How long a server must be quiet before it is asked to close a connection whose beginning was not seen.
+  static constexpr Duration kQuietFor = milliseconds(200);
 
   explicit Conversations(PacketActions& actions) : actions_(actions) {}
 
@@ -65,6 +69,11 @@ class Conversations {
     kAwaitingReply,  ///< to a request that was chosen
     kLosingReply,    ///< nothing of the server reaches the caller any more
     kHolding,
+    kCallerReset,  ///< after a lost reply. The server does not know yet.
+    // Our own reply must not be taken for that to an earlier request. So it waits until the server has closed
+    // the connection without any more data.
+    kAwaitingQuiet,
+    kAwaitingClose,
     kAnswered,  ///< we have answered in the server's place
   };
   struct Connection {
@@ -76,6 +85,10 @@ class Conversations {
     bool is_spared = false;                         ///< the last request was one that no fault applies to
     std::optional<std::uint32_t> request_end = {};  ///< of what the caller has sent
     std::uint32_t reply_start = 0;                  ///< of the lost reply or of our own
+    std::uint32_t request_start = 0;                ///< of the request that we answer
+    bool is_seen_whole = false;                     ///< since its SYN
+    bool has_server_data = false;
+    bool is_reply_whole = false;  ///< the lost one, so the server's work is done
     bool is_handshake_unfinished = false;
     bool pipelines = false;  ///< then our own reply could be taken for that to an earlier request
     bool holds_caller = false;
@@ -97,6 +110,12 @@ class Conversations {
                     bool is_incoming);
   void meet_reply(Connection& connection, const Segment& segment);
   void answer(const Connection& connection, const Segment& segment, bool from_caller);
+  void close_server(const Ends& ends, Connection& connection);
+  /// Moves on from kAwaitingQuiet or kAwaitingClose.
+  void watch_server(const Ends& ends, Connection& connection, const Segment& segment);
+  void give_verdict(QueuedPacket packet, const Ends& ends, Connection& connection, const Segment& segment,
+                    bool from_caller);
+  void time_out(const Ends& ends, Connection& connection, MonotonicTime now);
   void end_stage(const Ends& ends, Connection& connection);
 
   PacketActions& actions_;

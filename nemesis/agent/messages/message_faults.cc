@@ -1,5 +1,7 @@
 #include "nemesis/agent/messages/message_faults.h"
 
+#include "os/files.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -21,7 +23,10 @@ Status MessageFaults::set(const std::vector<WantedFault>& faults, const Guard& g
   std::map<std::string, MessageRule> rules;
   for (const WantedFault& fault : faults) {
     note.deadline = std::max(note.deadline, fault.deadline);
-    const bool of_lookups = rules.try_emplace(fault.id, fault.body.members).first->second.of_lookups;
+    MessageRule& rule = rules.try_emplace(fault.id, fault.body.members).first->second;
+    const bool of_lookups = rule.of_lookups;
+    // Containers that share a network also share this file.
+    if (const auto resolver = os::read_file("/etc/resolv.conf")) rule.add_search_domains(*resolver);
     diverted.push_back(
         of_lookups ? RemoteRule{fault.id, {}, RemoteRule::Scope::kLookups, RemoteRule::Action::kInspect}
                    : remote_rule(fault.id, fault.body.members, RemoteRule::Action::kInspect));

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <array>
+#include <sstream>
 
 namespace ordeal::agent {
 namespace {
@@ -100,6 +101,19 @@ MessageRule::MessageRule(const boost::json::object& members)
   calls_max = os::count_at(body, "/calls_max");
 }
 
+void MessageRule::add_search_domains(const std::string& resolv_conf) {
+  const std::vector<std::string> given = names;
+  std::istringstream lines(ascii_lower(resolv_conf));
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    if (std::string key; !(words >> key) || (key != "search" && key != "domain")) continue;
+    for (std::string domain; words >> domain;) {
+      if (domain.ends_with('.')) domain.pop_back();
+      for (const std::string& name : given) names.push_back(fmt::format("{}.{}", name, domain));
+    }
+  }
+}
+
 bool MessageRule::covers(const SocketAddress& remote) const {
   return std::ranges::any_of(remotes, [&](const Remote& each) {
     return each.contains(remote.host) && (each.port == 0 || each.port == remote.port);
@@ -112,14 +126,14 @@ bool MessageRule::applies_to(const std::optional<RequestLine>& line) const {
   if (!path.empty()) return fits_glob(path, line->path);
   // Ordeal's own checks would use up `calls`.
   return line->method != "GET" ||
-         std::ranges::none_of(std::array{"/health", "/livez", "/readyz", "/v1/status"},
-                              [&](const char* check) { return line->path.starts_with(check); });
+         std::ranges::none_of(
+             std::array{"/health", "/healthz", "/healthy", "/healthcheck", "/livez", "/readyz", "/v1/status"},
+             [&](const std::string& check) { return fits_glob(check + "[!a-zA-Z0-9]*", line->path + "/"); });
 }
 
 bool MessageRule::applies_to(const DnsQuery& query) const {
-  // A resolver also tries the name with each of its search domains.
   return of_lookups && (names.empty() || std::ranges::any_of(names, [&](const std::string& name) {
-                          return fits_glob(name, query.name) || fits_glob(name + ".*", query.name);
+                          return fits_glob(name, query.name);
                         }));
 }
 

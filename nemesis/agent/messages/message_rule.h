@@ -32,6 +32,9 @@ struct MessageRule {
   /// Requires: read_message_fault has given the members.
   explicit MessageRule(const boost::json::object& members);
 
+  /// Adds each of `names` with each search domain of this resolv.conf, as a resolver tries them.
+  void add_search_domains(const std::string& resolv_conf);
+
   /// Whether it is about the connections with this far end.
   [[nodiscard]] bool covers(const SocketAddress& remote) const;
   /// `line`: none if the message is not an HTTP request.

@@ -1,5 +1,6 @@
 #include "nemesis/agent/messages/protocols.h"
 
+#include "common/user_text.h"
 #include "nemesis/agent/messages/segment.h"
 
 #include <fmt/format.h>
@@ -41,8 +42,14 @@ std::optional<RequestLine> read_request_line(std::string_view bytes) {
   if (end == std::string_view::npos ||
       parse_request(parser, fmt::format("{}\r\n\r\n", bytes.substr(0, end))) == 0)
     return std::nullopt;
-  const std::string target(parser.get().target());
-  return RequestLine{std::string(parser.get().method_string()), target.substr(0, target.find('?'))};
+  std::string path(parser.get().target());
+  path = path.substr(0, path.find('?'));
+  // RFC 9112, 3.2.2: a request to a proxy names the scheme and the host too.
+  if (const std::size_t scheme = path.find("://"); !path.starts_with('/') && scheme != std::string::npos) {
+    const std::size_t slash = path.find('/', scheme + 3);
+    path = slash == std::string::npos ? "/" : path.substr(slash);
+  }
+  return RequestLine{std::string(parser.get().method_string()), path};
 }
 
 std::size_t whole_request_size(std::string_view bytes) {
@@ -54,6 +61,12 @@ std::size_t whole_request_size(std::string_view bytes) {
 bool is_interim_reply(std::string_view bytes) {
   return bytes.starts_with("HTTP/1.1 10") && !bytes.starts_with("HTTP/1.1 101") &&
          bytes.ends_with("\r\n\r\n") && bytes.find("\r\n\r\n") + 4 == bytes.size();
+}
+
+bool is_reply_with_length(std::string_view bytes) {
+  return bytes.starts_with("HTTP/1.") &&
+         ascii_lower(std::string(bytes.substr(0, bytes.find("\r\n\r\n")))).find("\r\ncontent-length:") !=
+             std::string::npos;
 }
 
 std::string error_reply(std::uint32_t status) {

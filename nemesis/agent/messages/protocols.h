@@ -13,7 +13,7 @@ inline constexpr std::size_t kRepeatedBytesMax = 1 << 20;
 
 struct RequestLine {
   std::string method;
-  std::string path;  ///< without the query
+  std::string path;  ///< without a host and a query
 };
 /// None: the bytes do not begin with a whole request line of HTTP/1.
 [[nodiscard]] std::optional<RequestLine> read_request_line(std::string_view bytes);
@@ -21,6 +21,8 @@ struct RequestLine {
 [[nodiscard]] std::size_t whole_request_size(std::string_view bytes);
 /// "100 Continue" and its like, after which the real reply is still to come.
 [[nodiscard]] bool is_interim_reply(std::string_view bytes);
+/// Whether the bytes begin an HTTP/1 reply whose length its server knows already.
+[[nodiscard]] bool is_reply_with_length(std::string_view bytes);
 /// A reply without a body, after which the connection ends.
 [[nodiscard]] std::string error_reply(std::uint32_t status);
 

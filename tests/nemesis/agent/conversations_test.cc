@@ -22,11 +22,18 @@ class Recorder : public PacketActions {
  public:
   void accept(QueuedPacket packet) override { verdicts[packet.id] += 'a'; }
   void drop(QueuedPacket packet) override { verdicts[packet.id] += 'd'; }
-  void forge(const Segment&) override { ++forged; }
+  void forge(const Segment& segment) override {
+    ++forged;
+    (segment.to.port == 80 ? to_server : to_caller) += segment.has(Segment::kReset) ? "reset;"
+                                                       : segment.data.empty()       ? "close;"
+                                                                                    : "status;";
+  }
   void repeat(const std::string&, const Ends&, std::string) override { ++forged; }
 
   std::map<std::uint32_t, std::string> verdicts;
   int forged = 0;
+  std::string to_server;
+  std::string to_caller;
 };
 
 MessageRule rule_of(std::string_view shape, bool clients, int share_ppm) {
@@ -104,14 +111,17 @@ TEST(Conversations, OneDatagramIsHeldWhileTheOthersFlow) {
 class Calls : public testing::Test {
  protected:
   /// Gives the verdict so far.
-  std::string send(bool from_node, std::string_view data) {
+  std::string send(bool from_node, std::string_view data, std::uint8_t flags = Segment::kAck) {
     std::uint32_t& sequence = from_node ? sent_ : received_;
-    Segment segment{{"\2\2\2\2", 40'000}, {"\1\1\1\1", 80}, true, sequence, 0, Segment::kAck, data};
+    Segment segment{
+        {"\2\2\2\2", 40'000}, {"\1\1\1\1", 80}, true, sequence, from_node ? received_ : sent_, flags, data};
     if (!from_node) std::swap(segment.from, segment.to);
     sequence = segment.end();
     conversations_.take({!from_node, ++last_}, write_segment(segment), {});
     return recorder_.verdicts[last_];
   }
+
+  void reach(Duration time) { static_cast<void>(conversations_.run_due(MonotonicTime() + time)); }
 
   Recorder recorder_;
   Conversations conversations_{recorder_};
@@ -144,6 +154,58 @@ TEST_F(Calls, ACallerThatPipelinesGetsNoStatus) {
   send(false, "the first reply");
   EXPECT_EQ(send(true, kMessages[1]), "a");
   EXPECT_EQ(recorder_.forged, 0);
+}
+
+TEST_F(Calls, ARequestPassesIfAnEarlierOneIsAnsweredMeanwhile) {
+  conversations_.set_rules({{"f1", rule_of("status", false, 1'000'000)}});
+  EXPECT_EQ(send(true, kMessages[1]), "");
+  EXPECT_EQ(send(false, "an earlier reply"), "a");
+  EXPECT_EQ(recorder_.verdicts[1], "a");
+  EXPECT_EQ(recorder_.forged, 0);
+}
+
+TEST_F(Calls, AStatusWaitsUntilTheServerHasClosedWithoutData) {
+  for (const std::string data : {"", "a slow reply"}) {
+    conversations_.set_rules({{"f" + data, rule_of("status", false, 1'000'000)}});
+    recorder_.to_caller.clear();
+    send(true, kMessages[1]);
+    reach(Conversations::kQuietFor);
+    EXPECT_EQ(recorder_.verdicts[last_], "d");
+    EXPECT_EQ(recorder_.to_caller, "");
+    send(false, data, Segment::kFin);
+    EXPECT_EQ(recorder_.to_caller, data.empty() ? "status;" : "reset;");
+  }
+}
+
+TEST_F(Calls, AServerWorksOnAfterItsCallerIsReset) {
+  conversations_.set_rules({{"f1", rule_of("lose-reply", false, 1'000'000)}});
+  send(true, "request");
+  send(false, "a control frame");
+  reach(Conversations::kResetAfter);
+  EXPECT_EQ(recorder_.to_caller, "reset;");
+  EXPECT_EQ(send(false, "reply") + send(true, "", Segment::kReset), "dd");
+  EXPECT_EQ(recorder_.to_server, "");
+  reach(Conversations::kResetAfter + Conversations::kServerWorks);
+  EXPECT_EQ(recorder_.to_server, "reset;");
+}
+
+TEST(MessageRule, MatchesWholePathsAndNames) {
+  MessageRule rule = rule_of("status", true, 1);
+  const auto applies = [&](const char* target) {
+    return rule.applies_to(read_request_line(fmt::format("GET {} HTTP/1.1\r\n", target)));
+  };
+  EXPECT_TRUE(applies("/healthcare"));
+  for (const char* check : {"/health", "/healthz?a", "/health/live", "http://a/readyz"})
+    EXPECT_FALSE(applies(check)) << check;
+  rule.path = "/pay/*";
+  EXPECT_TRUE(applies("http://bank:80/pay/1?a"));
+  EXPECT_FALSE(applies("/to/http://bank/pay/1"));
+  rule = rule_of("fail", false, 1);
+  rule.names = {"api"};
+  rule.add_search_domains("# search example.com\nsearch Lab. svc.local\n");
+  for (const char* name : {"api", "api.lab", "api.svc.local"})
+    EXPECT_TRUE(rule.applies_to(DnsQuery{name, ""})) << name;
+  EXPECT_FALSE(rule.applies_to(DnsQuery{"api.example.com", ""}));
 }
 
 TEST_F(Calls, TheReplyWaitsUntilTheCopyIsAnswered) {
