@@ -9,9 +9,10 @@ if(NOT ORDEAL_SANITIZE)
   target_compile_features(ordeal-shim PRIVATE cxx_std_20)
   target_compile_options(ordeal-shim PRIVATE -fno-exceptions -fno-rtti -fno-threadsafe-statics -U_FORTIFY_SOURCE)
   # Not linked against this machine's C library, so its symbols have no versions and bind to the program's own, be that an
-  # older glibc or musl. Before 2.34 glibc has dlsym in libdl; musl ignores that name.
-  target_link_options(ordeal-shim PRIVATE -nostdlib -Wl,--no-as-needed)
-  target_link_libraries(ordeal-shim PRIVATE -l:libdl.so.2 gcc)
+  # older glibc or musl. Before 2.34 glibc has dlsym in libdl; a newer image may lack that file. As an auxiliary
+  # library it is loaded only if it is there.
+  target_link_options(ordeal-shim PRIVATE -nostdlib -Wl,--auxiliary=libdl.so.2)
+  target_link_libraries(ordeal-shim PRIVATE gcc)
   set_target_properties(ordeal-shim PROPERTIES OUTPUT_NAME ordeal_shim CXX_VISIBILITY_PRESET hidden UNITY_BUILD OFF
                                                LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   install(TARGETS ordeal-shim LIBRARY DESTINATION lib/ordeal COMPONENT ordeal)
