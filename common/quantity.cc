@@ -103,9 +103,9 @@ Result<std::uint64_t> parse_share(std::string_view text, std::uint32_t whole) {
                                               : "is not a percentage in steps of 0.1%, such as 0.5%");
   }
   if (Result<std::uint64_t> parts = parse_whole_number(rest); parts.ok()) return parts;
-  return refuse_quantity(
-      text, fmt::format("is not a fraction. Write a percentage such as 10%, or a whole number of parts in {}",
-                        whole));
+  return refuse_quantity(text, fmt::format("is not a percentage. Write it with a percent sign, as in 50% for "
+                                           "one half, or as a whole number of parts in {}",
+                                           whole));
 }
 
 Result<bool> parse_boolean(std::string_view text) {

@@ -402,9 +402,11 @@ std::optional<PlanProblem> find_problem_of_place(const Plan& plan, const WhyNot&
       return PlanProblem{
           listed.path + ".messages",
           "needs the simulator, which alone tells the kinds of messages apart. Use `ordeal sim`"};
-    if (const auto why = obstacle(listed.request))
+    const FaultRequest& request = listed.request;
+    if (const auto why = obstacle(request))
       return PlanProblem{listed.path + ".fault",
-                         fmt::format("is {}, which cannot be done here: {}", listed.request.fault, *why)};
+                         fmt::format("is {}{}{}, which cannot be done here: {}", request.fault,
+                                     request.shape.empty() ? "" : " ", request.shape, *why)};
   }
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {
     const FaultEvent& event = plan.fault_events[i];

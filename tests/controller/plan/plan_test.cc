@@ -488,7 +488,7 @@ TEST(Plan, SaysWhatAPlaceCannotDoAndWhere) {
   EXPECT_EQ(problem("      fault: power\n      when: leader-elected\n"),
             "6: faults.events[0].fault is power, which cannot be done here: nobody can");
   EXPECT_EQ(problem("      fault: packets\n      shape: clog\n"),
-            "6: faults.events[0].fault is packets, which cannot be done here: only delay");
+            "6: faults.events[0].fault is packets clog, which cannot be done here: only delay");
   EXPECT_EQ(problem("      fault: packets\n      shape: delay\n"), "");
   EXPECT_EQ(problem("      fault: transfer\n      target: follower\n"), "");
   EXPECT_EQ(problem("      fault: members\n      shape: demote\n      target: leader\n"), "");
