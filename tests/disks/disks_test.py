@@ -202,7 +202,11 @@ class Databases(Disks):
         events = [f"when: file-call, call: {'sync' if i % 2 and syncs else 'write'}, count: {40 + i % 7}, "
                   f"at: {period * i}s, within: {period - 1}s, skip: true, after: {i % 3 * 5}ms, "
                   f"for: 100ms, fault: power, shape: {shape}, target: all" for i in range(losses)]
-        seconds = period * losses + 3
+        return self.meet(name, events, period * losses + 3)
+
+    def meet(self, name, events, seconds):
+        if name.startswith("lmdb"):
+            return Run(events, "--set", "server=lightning.py", "--set", "style=" + name[5:], seconds=seconds)
         if name.startswith("sqlite"):
             return Run(events, "--set", "server=sqlite.py", "--set", "style=" + name[7:], seconds=seconds)
         if name.startswith("postgresql"):
@@ -225,6 +229,30 @@ class Databases(Disks):
     def test_they_survive_torn_losses(self):
         names = "etcd", "raft", "postgresql-on", "sqlite-wal-full", "sqlite-delete-full"
         self.check("torn", 100, dict.fromkeys(names, VALID))
+
+    def test_they_survive_a_failed_call_before_a_kill_or_a_torn_loss(self):
+        def rounds(name):
+            events = []
+            for i in range(30):
+                # LMDB makes no write that could be cut if it uses a mapping.
+                shape = "short-write" if i % 2 and name != "lmdb-map" else "sync-error, calls: 1"
+                end = "kill" if i % 4 < 2 else "power, shape: torn"
+                when = "when: file-call, call: sync, count: 20, within: 29s, skip: true, " \
+                       "node: n1, target: n1"
+                events += [f"{when}, at: {60 * i}s, for: 1s, fault: disk, shape: {shape}",
+                           f"{when}, at: {60 * i + 30}s, for: 100ms, fault: {end}"]
+            return self.meet(name, events, 60 * 30 + 3)
+
+        names = ["etcd", "raft", "postgresql-on", "sqlite-wal-full", "sqlite-delete-full"]
+        if subprocess.run(["/usr/bin/python3", "-c", "import lmdb"]).returncode == 0:
+            names += ["lmdb-write", "lmdb-map"]
+        else:
+            print("skipped: LMDB, which needs python3-lmdb")
+        for name, run in zip(names, side_by_side(*(lambda name=name: rounds(name) for name in names))):
+            with self.subTest(name):
+                self.expect(VALID, run)
+                counts = [len(run.verified(kind)) for kind in ("disk", "kill", "power")]
+                self.assertEqual(counts, [30, 16, 14])
 
     def test_without_syncs_they_fail(self):
         names = "etcd-off", "postgresql-off", "sqlite-wal-off", "sqlite-delete-off"

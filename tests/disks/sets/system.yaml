@@ -1,9 +1,9 @@
-# One node that keeps sets, in files of its own or in SQLite. files.py and sqlite.py list the styles.
+# One node that keeps sets, in files of its own, in SQLite or in LMDB. files.py and sqlite.py list the styles.
 version: 1
 name: sets
 nodes: 1
 options:
-  server: [files.py, sqlite.py]
+  server: [files.py, sqlite.py, lightning.py]
   style: log
 node:
   processes:
