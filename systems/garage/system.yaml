@@ -27,5 +27,7 @@ node:
   version: [garage, --version]
 client: [python3, client.py]
 ready_check: true
-workloads: {set: set-full, crdt-register: crdt-register}
+workloads:
+  set: {model: set-full, check: [python3, read_after_write.py]}
+  crdt-register: crdt-register
 search: {options: {engine: [lmdb, sqlite]}}

@@ -9,7 +9,8 @@ ENTRIES_MAX = 10000
 COOKIE_DIGITS = 8
 
 
-def ask(op: dict, port: int, method: str, path: str, body: Optional[str] = None) -> dict:
+def ask(op: dict, port: int, method: str, path: str, body: Optional[str] = None) -> Any:
+    """None: the filer has no such file or folder."""
     connection = http.client.HTTPConnection(op["nodes"][op["node"]], port, timeout=op["timeout_ms"] / 1000)
     try:
         connection.request(method, path, body, {"Accept": "application/json"})
@@ -18,11 +19,28 @@ def ask(op: dict, port: int, method: str, path: str, body: Optional[str] = None)
     finally:
         connection.close()
     if reply.status == 404 and (port, method) == (FILER, "GET"):
-        return {}
+        return None
     # The API says of no error that it has stored nothing.
     if reply.status not in (200, 201):
         raise RuntimeError(f"{reply.status} {text[:300]}")
     return json.loads(text)
+
+
+def read_set(op: dict) -> list[int]:
+    listing = ask(op, FILER, "GET", f"/{op['key']}/?limit={ENTRIES_MAX}")
+    if listing is None:
+        # A listing that fails gets 404 too. The set is empty only if its folder is missing from the root.
+        root = ask(op, FILER, "GET", f"/?limit={ENTRIES_MAX}")
+        if root is None or any(entry["FullPath"] == f"/{op['key']}" for entry in root["Entries"] or []):
+            raise RuntimeError("the listing failed with 404")
+        return []
+    elements = [int(entry["FullPath"].rpartition("/")[2]) for entry in listing.get("Entries") or []]
+    if len(elements) == ENTRIES_MAX:
+        raise RuntimeError(f"the listing may be incomplete. Keep elements_per_key below {ENTRIES_MAX}")
+    if not op.get("final"):
+        return elements
+    # The names are in the filer, but the contents are on the volume servers.
+    return [element for element in elements if ask(op, FILER, "GET", f"/{op['key']}/{element}") == element]
 
 
 def run(op: dict) -> Any:
@@ -33,10 +51,7 @@ def run(op: dict) -> Any:
         # The cookie is random, and would hide a repeated id.
         return ask(op, MASTER, "GET", "/dir/assign")["fid"][:-COOKIE_DIGITS]
     if f == "read":
-        entries = ask(op, FILER, "GET", f"/{key}/?limit={ENTRIES_MAX}").get("Entries") or []
-        if len(entries) == ENTRIES_MAX:
-            raise RuntimeError(f"the listing may be incomplete. Keep elements_per_key below {ENTRIES_MAX}")
-        return [int(entry["FullPath"].rpartition("/")[2]) for entry in entries]
+        return read_set(op)
     if f == "add":
         ask(op, FILER, "PUT", f"/{key}/{value}?fsync=true", str(value))
     elif f == "ready":

@@ -29,7 +29,7 @@ def header(name):
 def anomalies(verdict):
     broken = [finding for finding in verdict["findings"] if finding["verdict"] == "invalid"]
     return {each["anomaly"] for finding in broken
-            for each in [finding, *finding.get("details", {}).get("anomalies", [])]}
+            for each in [finding, *(finding.get("details") or {}).get("anomalies", [])]}
 
 
 def run(name, flags):

@@ -182,6 +182,24 @@ class ObjectStores(Siblings):
                 self.serve_http((status, {}))
                 self.assertEqual(self.outcome(system, [], "add", 5, workload="set"), expected, system)
 
+    def test_seaweedfs_takes_only_a_missing_folder_for_an_empty_set(self):
+        for status, path, expected in (200, "/r2", "ok"), (200, "/r1", "info"), (404, "", "info"):
+            self.serve_http((404, {}), (status, {"Entries": [{"FullPath": path}]}))
+            self.assertEqual(self.outcome("seaweedfs", [], "read", None), expected, path)
+
+    def test_a_final_read_of_seaweedfs_needs_the_contents(self):
+        for status, expected in (200, "ok"), (500, "info"):
+            self.serve_http((200, {"Entries": [{"FullPath": "/r1/5"}]}), (status, 5))
+            self.assertEqual(self.outcome("seaweedfs", [], "read", None, final=True), expected)
+
+    def test_garage_must_list_what_it_has_acknowledged(self):
+        check = runpy.run_path(str(SYSTEMS / "garage/read_after_write.py"))["check"]
+        added, begun, listed = ({"index": 0, "process": 0, "key": "s", "f": f, "type": kind, "value": value}
+                                for f, kind, value in [("add", "ok", 5), ("read", "invoke", None),
+                                                       ("read", "ok", [])])
+        self.assertEqual(check([added, begun, listed])["verdict"], "invalid")
+        self.assertEqual(check([begun, added, listed])["verdict"], "valid")
+
 
 class ValkeyCluster(Siblings):
     def test_only_a_refusal_is_a_failure(self):
