@@ -329,7 +329,12 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
            {integer_field("operations", plan.expect_operations),
             integer_field("faults", plan.expect_faults),
             duration_field("recovery", plan.expect_recovery),
-            share_field("served", plan.expect_served, 1000),
+            {"served",
+             [&](const YamlNode& member, const std::string& at) {
+               if (!read_text(member, at).ends_with('%'))
+                 fail(member, at + " needs a percent sign. Write a share such as 95%");
+               share_field("", plan.expect_served, 1000).second(member, at);
+             }},
             boolean_field("drain", plan.expect_drain),
             {"every_node", [&](const YamlNode& member, const std::string& at) {
                boolean_field("", plan.expect_every_node.emplace()).second(member, at);

@@ -67,7 +67,7 @@ std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds) {
     for (const RoundAnomaly& anomaly : round.anomalies)
       own += anomaly.first_round == anomaly.last_round ? anomaly.count : 0;
     return std::tuple(round.outcome, round.never_recovered, own, round.anomalies.size(), round.exits.size(),
-                      round.recovered_in.value_or(Duration()).ns());
+                      (round.recovered_in.value_or(Duration()).ms() + 50) / 100);
   });
   return rounds;
 }

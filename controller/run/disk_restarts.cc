@@ -82,8 +82,9 @@ void DiskRestarts::conclude(MonotonicTime now, RunOutput& output) {
 }
 
 bool DiskRestarts::run_due(Now now, bool nodes_are_back, RunOutput& output) {
+  // The plan did not ask for this start, so it gets as much time as the first one.
   if (!faults_.quiet() || nodes_.starting_until(now.monotonic))
-    deadline_ = now.monotonic + plan_.expect_recovery + seconds(1);
+    deadline_ = now.monotonic + std::max(plan_.expect_recovery, plan_.system.start_timeout);
   if (!faults_.quiet() || is_asking_) return false;
   if (is_in_memory_) return true;
   if (restarted_ == kNoNode || (unread_.empty() && nodes_are_back))

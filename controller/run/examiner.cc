@@ -253,7 +253,7 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
   if (at < std::max(not_before, *first_well_ + kSecondLookAfter)) return RoundRecovery::kOpen;
   if (!std::exchange(asked_twice_, true)) return recovery_.doubt_all(at), RoundRecovery::kOpen;
   if (!health_asked_ && !share_.run_due(now, output)) return RoundRecovery::kOpen;
-  if (share_.has_failed()) return RoundRecovery::kFailed;
+  if (share_.is_doubtful()) return share_.has_failed() ? RoundRecovery::kFailed : RoundRecovery::kUnproven;
   if (!std::exchange(health_asked_, true)) probe_health(at, output);
   if (health_.is_probing() || !serves) return RoundRecovery::kOpen;
   return health_.last_probe_failed() ? RoundRecovery::kFailed : RoundRecovery::kRecovered;

@@ -34,7 +34,7 @@ bool refuses_more(const ServedCount& before, const ServedCount& after) {
 void ServedShare::fault_active(MonotonicTime now) {
   last_fault_ = now;
   trends_.clear();
-  has_failed_ = false;
+  has_failed_ = is_doubtful_ = false;
   stop();
 }
 
@@ -52,6 +52,7 @@ void ServedShare::completed(const Op& invoke, const Op& completion, MonotonicTim
   if (asks_alone(sent)) trend.alone.add(completion);
   trend.succeeded_alone = trend.succeeded_alone || (asks_alone(sent) && completion.type == OpType::kOk);
   if (is_answer(completion)) {
+    latency_ = now - sent;
     trend.refusals_in_a_row = 0;
     trend.score = std::min(trend.score + 1, kScoreMax);
     trend.is_settled =
@@ -63,9 +64,6 @@ void ServedShare::completed(const Op& invoke, const Op& completion, MonotonicTim
     trend.last_refused = sent;
     trend.error = completion.error;
   }
-  // No faster than the load, which a rate limit has let pass.
-  if (trend.relapses > 0 && !trend.is_settled && plan_.load.rate > 0 && now >= rests_until_)
-    rests_until_ = sent + seconds(std::ssize(nodes_.entries())) / plan_.load.rate;
   if (is_redirect(completion) ||
       (trend.refusals_in_a_row > kRefusalsInARowMax && trend.relapses < kRelapsesMin))
     trends_.erase(service);
@@ -74,9 +72,14 @@ void ServedShare::completed(const Op& invoke, const Op& completion, MonotonicTim
 bool ServedShare::run_due(Now now, RunOutput& output) {
   const MonotonicTime at = now.monotonic;
   const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
-  if (has_failed_ || workload_.follows_clients() || !examiner_watches_load(plan_) ||
-      std::ranges::any_of(nodes_.all(), is_excused))
+  if (is_doubtful_ || workload_.follows_clients() || !examiner_watches_load(plan_)) return stop(), true;
+  if (std::ranges::any_of(nodes_.all(), is_excused)) {
+    if (!trends_.empty())
+      tally_.leave_unchecked(
+          "served-share",
+          "whether the same share of requests is served again, because a fault may have removed a node");
     return stop(), true;
+  }
   if (!began_) {
     began_ = at;
     for (auto& [service, trend] : trends_) trend.alone = {};
@@ -84,24 +87,42 @@ bool ServedShare::run_due(Now now, RunOutput& output) {
   // The worst first, and only that one, so that it gets enough requests.
   const auto rank = [](const auto& each) { return each.second.is_settled ? -1 : each.second.relapses; };
   const auto worst = std::ranges::max_element(trends_, {}, rank);
-  if (worst == trends_.end() || rank(*worst) < (at > *began_ + kShareTimeMax ? 1 : 0)) return stop(), true;
+  if (worst == trends_.end() || rank(*worst) < (at > *began_ + kShareTimeMax ? 1 : 0)) {
+    // A request that hangs is a refusal, but only at its timeout.
+    if (clients_.count_open(asked_) > 0 && at <= last_sent_ + examiner_timeout(plan_) + seconds(1))
+      return false;
+    return stop(), true;
+  }
   const auto& [service, trend] = *worst;
   if (trend.relapses > 0 && nodes_.starting_until(at)) began_ = at;
   // Only a refusal after the limit shows that the recovery did not just come late.
   const bool is_late = trend.last_refused > *began_ + plan_.expect_recovery;
   has_failed_ = is_late && trend.succeeded_alone && refuses_more(*baseline_.steady(service), trend.alone);
-  if (has_failed_ || at > *began_ + plan_.expect_recovery * 2) {
+  if (has_failed_ || at > *began_ + plan_.expect_recovery * 2 + examiner_timeout(plan_) * 2) {
+    is_doubtful_ = has_failed_ || (is_late && trend.succeeded_alone && refuses_many(trend.alone));
     if (is_late) record(service, trend, at, output);
     trends_.clear();
     return stop(), true;
   }
-  if (at < rests_until_ || clients_.count_open(asked_) > 0) return false;
-  asked_ = service.second;
-  ExaminerClients::Request request = request_like_load(service.first, asked_, rng_);
-  // Its answer would not count, so nothing would set the pace.
-  if (request.purpose == Purpose::kProbe && kind_of(request.op) != service.first) return false;
-  clients_.send(std::move(request), now, output);
+  ask(service, trend, now, output);
   return false;
+}
+
+void ServedShare::ask(const NodeService& service, const Trend& trend, Now now, RunOutput& output) {
+  const Duration waited = now.monotonic - last_sent_;
+  // No faster than the load, which a rate limit has let pass.
+  if (trend.relapses > 0 && plan_.load.rate > 0 &&
+      waited < seconds(std::ssize(nodes_.entries())) / plan_.load.rate)
+    return;
+  // Requests that hang must not leave too few answers to decide by.
+  const bool awaits_latest =
+      clients_.count_open(asked_) > open_before_ && waited < std::max(milliseconds(250), latency_ * 4);
+  if (awaits_latest || clients_.count_open(service.second) >= ExaminerClients::kPerNodeMax) return;
+  asked_ = service.second;
+  open_before_ = clients_.count_open(asked_);
+  last_sent_ = now.monotonic;
+  // Many of one kind could cause their own refusal, as enqueues do in a bounded queue.
+  clients_.send(request_like_load(trend.relapses > 0 ? "" : service.first, asked_, rng_), now, output);
 }
 
 void ServedShare::record(const NodeService& service, const Trend& trend, MonotonicTime now,

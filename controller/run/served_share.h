@@ -15,6 +15,10 @@ inline constexpr std::string_view kShareProbe = "share-probe";
 /// Whether the share of refusals has grown, beyond the Wilson bounds of both counts at three standard
 /// deviations.
 [[nodiscard]] bool refuses_more(const ServedCount& before, const ServedCount& after);
+/// Too many for a valid run, also without that proof.
+[[nodiscard]] inline bool refuses_many(const ServedCount& count) {
+  return count.refused * 5 > count.all();
+}
 
 class ServedShare : private ExaminerPart {
  public:
@@ -31,6 +35,8 @@ class ServedShare : private ExaminerPart {
 
   [[nodiscard]] bool is_running() const { return began_.has_value(); }
   [[nodiscard]] bool has_failed() const { return has_failed_; }
+  /// It has failed, or many requests were refused without proving that.
+  [[nodiscard]] bool is_doubtful() const { return is_doubtful_; }
   /// The load has to wait.
   [[nodiscard]] bool asks_alone(MonotonicTime now) const {
     return began_ && now >= *began_ + plan_.expect_recovery / 2;
@@ -49,6 +55,7 @@ class ServedShare : private ExaminerPart {
     std::string error;
   };
 
+  void ask(const NodeService& service, const Trend& trend, Now now, RunOutput& output);
   void record(const NodeService& service, const Trend& trend, MonotonicTime now, RunOutput& output);
 
   const Baseline& baseline_;
@@ -57,8 +64,13 @@ class ServedShare : private ExaminerPart {
   std::map<NodeService, Trend> trends_;
   std::optional<MonotonicTime> last_fault_;
   std::optional<MonotonicTime> began_;
-  MonotonicTime rests_until_;
+  Duration latency_;  ///< of the latest answer
+  // Of the examiner's latest request.
+  MonotonicTime last_sent_;
   NodeId asked_;
+  std::uint32_t open_before_ = 0;
+
+  bool is_doubtful_ = false;
   bool has_failed_ = false;  ///< since the latest fault
 };
 

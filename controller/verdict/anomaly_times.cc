@@ -141,6 +141,24 @@ TimedAnomaly time_witness(const RoundFacts& facts, const Witness& witness) {
   return anomaly;
 }
 
+/// What shows only after the examiner's restart of a node was done by the faults that failed its writes.
+void date_back_to_disk_faults(const RoundFacts& facts, std::vector<TimedAnomaly>& all) {
+  std::optional<Duration> restarted;
+  std::optional<report::TimeBounds> cause;
+  for (const FaultRecord& fault : report::faults_of(facts.history, /*with_restarts=*/true)) {
+    if (fault.is_restart && fault.traits().kind == FaultKind::kShutdown)
+      restarted = restarted.value_or(fault.asked);
+    if (fault.began && fault.traits().kind == FaultKind::kDisk && fault.shape_traits().may_restart_node())
+      cause = {cause ? cause->earliest : fault.asked, fault.asked};
+  }
+  for (TimedAnomaly& each : all) {
+    if (!restarted || !cause || each.to < *restarted) continue;
+    // An outage may also come from a later fault.
+    each.from = cause->earliest;
+    if (!is_outage(each.code)) each.to = cause->latest;
+  }
+}
+
 }  // namespace
 
 bool is_outage(std::string_view code) {
@@ -195,6 +213,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
              (may_follow || each.from <= restart.earliest || each.to <= restart.latest);
     });
   }
+  date_back_to_disk_faults(facts, all);
   return all;
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 void accuse_at(std::size_t line, std::string_view code, const std::string& why, FindingBuilder& builder) {
   Witness witness;
-  witness.stuck = {{line, std::nullopt, why}};
+  witness.stuck = {{line, std::nullopt, fmt::format("see event {} of the history", line)}};
   builder.accuse(code, std::move(witness), why);
 }
 
@@ -30,6 +30,12 @@ void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder
       fmt::format("{} served only {} of {} {} requests, but {} of {} before the first fault ({})",
                   detail_text(probe.value, "node"), after.served, after.all(), detail_text(probe.value, "f"),
                   before.served, before.all(), terminal_text(probe.error));
+  if (after.served > 0 && !refuses_more(before, after) && refuses_many(after)) {
+    decision.vacuous.emplace_back(
+        "share-unproven",
+        what + ". That is too little evidence to accuse it. Raise the rate or expect.recovery");
+    return;
+  }
   if (after.served == 0 || !refuses_more(before, after))
     return decision.unchecked.push_back(
         {"served-share", "whether the system recovered fully. " + what + ". That is too little evidence"});
@@ -67,10 +73,26 @@ bool is_tolerable(const RoundFacts& facts, const std::set<NodeId>& hit) {
   });
 }
 
+/// The nodes that refused every request before the first fault, without naming a leader.
+std::set<NodeId> cold_standbys(const RoundFacts& facts) {
+  std::set<NodeId> asked;
+  std::set<NodeId> answering;
+  for (const OperationRow& row : facts.operations) {
+    if (facts.history.time(row.invoke) > facts.faults.front().asked) break;
+    if (!row.completed()) continue;
+    const Op end = facts.history.op(row.complete);
+    (is_answer(end) || is_redirect(end) ? answering : asked).insert(facts.history.node(row.invoke));
+  }
+  std::erase_if(asked, [&](NodeId node) { return answering.contains(node); });
+  return asked;
+}
+
 /// False: the fault cannot show it.
 bool judge_served(const RoundFacts& facts, const FaultRecord& fault, FindingBuilder& builder) {
   const std::set<NodeId> hit = nodes_hit(facts, fault);
-  const auto [requests, served] = served_during(facts, fault, hit);
+  std::set<NodeId> ignored = cold_standbys(facts);
+  ignored.insert(hit.begin(), hit.end());
+  const auto [requests, served] = served_during(facts, fault, ignored);
   if (requests == 0 || !fault.clients.empty() || !is_tolerable(facts, hit)) return false;
   if (served * 1000 >= requests * facts.plan.expect_served) return true;
   accuse_at(report::first_event_from(facts.history, fault.probed), "too-few-served",

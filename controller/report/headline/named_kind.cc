@@ -97,6 +97,8 @@ constexpr std::array kRows = {
     Row{"precommitted-read", {"dirty read", ""}},
     // Availability.
     Row{"recovery-too-long", {"no recovery", ""}},
+    Row{"share-not-recovered", {"partial recovery", ""}},
+    Row{"too-few-served", {"outage", ""}},
     Row{"kind-not-recovered", {"partial recovery", ""}},
     Row{"node-not-recovered", {"partial recovery", ""}},
     Row{"gap-too-long", {"outage", ""}},
