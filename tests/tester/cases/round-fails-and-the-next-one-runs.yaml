@@ -1,8 +1,8 @@
-# The store hangs after each pause. A restart cures it, so the run goes on, and the kill is not blamed.
+# The store hangs after each pause, and a restart cures it. Only the loss by the planned kill is blamed.
 # expect: invalid
 # says: restart: recovered
-# says: pause n1 .* never .* failed
-# says: kill n1 .* passed
+# says: pause n1 .* never +not checked .* failed
+# says: kill n1 .* lost write.* failed
 # flags: --nemesis pause,kill --recovery 2s
 version: 1
 seed: 1
