@@ -5,7 +5,10 @@
 namespace ordeal {
 
 void Backlog::recorded(const Op& event) {
-  if (!is_active_ || !is_open_) return;
+  if (!is_active_) return;
+  if (event.type == OpType::kOk)
+    event.f == "add" ? void(unread_.insert(event.key)) : void(unread_.erase(event.key));
+  if (!is_open_) return;
   if (event.f == "add" && event.type == OpType::kInvoke) added_[event.key].insert(event.value);
   const Value::List* read = event.value.as_list();
   if (event.f != "read" || event.type != OpType::kOk || read == nullptr) return;

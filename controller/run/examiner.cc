@@ -216,6 +216,20 @@ void Examiner::ask_absent_nodes(Now now, RunOutput& output) {
   }
 }
 
+/// Otherwise a loss in them could come from any later round.
+void Examiner::read_unread_sets(Now now, RunOutput& output) {
+  for (const Value& key : std::set(backlog_.unread())) {
+    const auto node = std::ranges::find_if(nodes_.entries(), [&](NodeId each) {
+      return nodes_.at(each).has_load && nodes_.at(each).served &&
+             clients_.count_open(each) < ExaminerClients::kPerNodeMax;
+    });
+    if (node == nodes_.entries().end()) return;
+    clients_.send(
+        {make_op({}, "read", key), *node, ExaminerClients::Purpose::kUnread, examiner_timeout(plan_)}, now,
+        output);
+  }
+}
+
 void Examiner::probe_health(MonotonicTime now, RunOutput& output) {
   const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
   health_.begin_probe(std::ranges::any_of(nodes_.all(), is_excused), now, output);
@@ -251,7 +265,11 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
   constexpr Duration kSecondLookAfter = seconds(1);
   first_well_ = first_well_.value_or(at);
   if (at < std::max(not_before, *first_well_ + kSecondLookAfter)) return RoundRecovery::kOpen;
-  if (!std::exchange(asked_twice_, true)) return recovery_.doubt_all(at), RoundRecovery::kOpen;
+  if (!std::exchange(asked_twice_, true)) {
+    recovery_.doubt_all(at);
+    read_unread_sets(now, output);
+    return RoundRecovery::kOpen;
+  }
   if (!health_asked_ && !share_.run_due(now, output)) return RoundRecovery::kOpen;
   if (share_.is_doubtful()) return share_.has_failed() ? RoundRecovery::kFailed : RoundRecovery::kUnproven;
   if (!std::exchange(health_asked_, true)) probe_health(at, output);

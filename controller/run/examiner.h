@@ -101,6 +101,7 @@ class Examiner {
   [[nodiscard]] bool run_reads(Now now, bool changes_open, RunOutput& output);
   [[nodiscard]] bool nodes_are_back() const;
   void ask_absent_nodes(Now now, RunOutput& output);
+  void read_unread_sets(Now now, RunOutput& output);
   void probe_health(MonotonicTime now, RunOutput& output);
   void count(const Op& invoke, const Op& completion, MonotonicTime sent, MonotonicTime now, bool of_load);
   void take_replies(MonotonicTime now, RunOutput& output);

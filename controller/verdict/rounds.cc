@@ -151,8 +151,11 @@ class RoundTable {
         waited(line, Duration(detail_number(history_.op(line).value, "well_since")));
       if (history_.type(line) == OpType::kFail) waited(line, std::nullopt);
     }
-    for (const std::size_t line : nemesis_lines(history_, kCaughtUp)) waited(line, history_.time(line));
     for (const std::size_t line : nemesis_lines(history_, kShareProbe)) waited(line, std::nullopt);
+    // A write that only waits behind a backlog is out of the fault's reach.
+    for (const RoundResult& round : rounds_)
+      harmful_until_.push_back(round.recovered_in ? round.healed + *round.recovered_in : round.ended);
+    for (const std::size_t line : nemesis_lines(history_, kCaughtUp)) waited(line, history_.time(line));
     const StallTimes stalls(history_);
     for (RoundResult& round : rounds_) {
       if (history_.find_name(kNoBaseline))
@@ -188,7 +191,7 @@ class RoundTable {
     const auto last = std::ranges::upper_bound(rounds_, anomaly.to, {}, &RoundResult::began);
     if (last == rounds_.begin()) return;
     const auto first = std::find_if(rounds_.begin(), last - 1, [&](const RoundResult& round) {
-      return anomaly.from < (round.recovered_in ? round.healed + *round.recovered_in : round.ended);
+      return anomaly.from < harmful_until_[round.number - 1];
     });
     const report::RoundAnomaly entry{anomaly.code,      0, anomaly.exact, anomaly.of_data, first->number,
                                      (last - 1)->number};
@@ -219,6 +222,7 @@ class RoundTable {
   const HistoryTable& history_;
   const Duration end_;
   std::vector<RoundResult> rounds_;
+  std::vector<Duration> harmful_until_;  ///< of each round
 };
 
 }  // namespace

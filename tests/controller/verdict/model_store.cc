@@ -118,10 +118,16 @@ void ModelStore::exit(NodeId node, const char* how, bool bad_access) {
   deaths_.emplace_back(NodeDeath{.node = node, .how = how, .words = "", .bad_access = bad_access});
 }
 
+void ModelStore::stop_for_restart(const FaultSpec& spec) {
+  for (const NodeId id : nodes_concerned(spec)) {
+    nodes_.at(id).is_stopped = true;
+    nodes_.at(id).exits_at.reset();
+  }
+}
+
 void ModelStore::restart(const FaultSpec& spec, const std::string& why, Duration now) {
   for (const NodeId id : nodes_concerned(spec)) {
     nodes_.at(id).is_stopped = false;
-    nodes_.at(id).exits_at.reset();
     nodes_.at(id).starts_until = now + scenario_.restart_delay;
   }
   if (is_active(Bug::kForgetsAfterFullDisk)) data_.roll_back(bug_since_.value(), now);

@@ -37,6 +37,7 @@ class ModelStore {
   void fault_asked(Duration now) { first_fault_ = first_fault_.value_or(now); }
   void fault_missed() { ++injected_; }
   /// The examiner's. `why` is the history's word.
+  void stop_for_restart(const FaultSpec& spec);
   void restart(const FaultSpec& spec, const std::string& why, Duration now);
   void inject(const FaultSpec& spec, Duration now);
   /// Returns what the agents have counted.

@@ -96,7 +96,9 @@ class VirtualDriver {
       if (is_idle(apply->fault)) {
         result.outcome = EnvironmentOutcome::kUnverified;
         store_.fault_missed();
-      } else if (!restarts_.contains(apply->fault)) {
+      } else if (restarts_.contains(apply->fault)) {
+        store_.stop_for_restart(apply->spec);
+      } else {
         store_.inject(apply->spec, now_);
       }
     }
