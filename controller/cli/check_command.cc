@@ -109,7 +109,8 @@ Status remove_older(const std::string& path) {
 
 std::string why_not_minimised(const campaign::CheckedRun& checked) {
   const CheckReport& report = checked.file;
-  if (report.verdict() != Verdict::kInvalid) return "the history is not known to be invalid";
+  if (checked.run.verdict.verdict != report::RunVerdict::kInvalid)
+    return "the history is not known to be invalid";
   const std::string& told = checked.run.verdict.headline.checker;
   if (report.findings.front().verdict == Verdict::kValid && !check_minimisable(told).ok())
     return fmt::format("a violation of {} cannot be minimised", terminal_text(told));

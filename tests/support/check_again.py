@@ -6,8 +6,10 @@ import subprocess
 
 def essence(verdict):
     findings = {(each["checker"], each["verdict"], each.get("anomaly", "")) for each in verdict["findings"]}
-    return {"verdict": verdict["verdict"], "findings": sorted(findings), "vacuous": sorted(verdict["vacuous_codes"]),
-            "unchecked": sorted({each["code"] for each in verdict["unchecked"]}), "rounds": verdict.get("rounds")}
+    return {"verdict": verdict["verdict"], "findings": sorted(findings),
+            "vacuous": sorted(verdict["vacuous_codes"]),
+            "unchecked": sorted({each["code"] for each in verdict["unchecked"]}),
+            "rounds": verdict.get("rounds")}
 
 
 def disagreements(store):
