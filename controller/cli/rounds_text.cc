@@ -46,7 +46,7 @@ std::string take_cell_line(std::string& cell, std::size_t width) {
 /// A long cell goes on in the next line, because its end may qualify its start.
 std::string round_row_text(report::RoundCells cells, const RoundWidths& widths) {
   std::string out;
-  while (cells != report::RoundCells()) {
+  while (!std::ranges::all_of(cells, [](const std::string& cell) { return cell.empty(); })) {
     for (std::size_t i = 0; i < cells.size(); ++i) out += take_cell_line(cells.at(i), widths.at(i));
     out.erase(out.find_last_not_of(' ') + 1) += '\n';
   }

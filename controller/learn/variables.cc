@@ -91,7 +91,7 @@ Result<Variables> variables_of(const Work& work) {
 
 std::string expand(std::string text, const Variables& variables) {
   for (const auto& [name, values] : variables)
-    text = replace_all(std::move(text), "{{" + name + "}}", values.front());
+    text = replace_all(std::move(text), std::string("{{").append(name).append("}}"), values.front());
   return text;
 }
 

@@ -69,6 +69,15 @@ bool total_is_zero(const EnvironmentResult& heal, NodeId node, const char* count
 
 }  // namespace
 
+void FaultRunner::enqueue(DueFault due, MonotonicTime now) {
+  std::string& target = due.request.target;
+  const bool needs_leader = target == "leader" || target == "follower";
+  if (due.random && needs_leader && may_lack_leader_ &&
+      find_fault(due.request.fault, due.request.shape) != nullptr)
+    target = "one";
+  waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
+}
+
 void FaultRunner::stand(FaultRequest request, MonotonicTime now) {
   ORDEAL_CHECK(!schedule_);
   const Duration length = fault_traits(request.fault).lasts ? kLongerThanAnyLoad : Duration();

@@ -16,15 +16,6 @@ void FaultRunner::begin(FaultSchedule schedule, MonotonicTime start) {
   schedule_start_ = start;
 }
 
-void FaultRunner::enqueue(DueFault due, MonotonicTime now) {
-  std::string& target = due.request.target;
-  const bool needs_leader = target == "leader" || target == "follower";
-  if (due.random && needs_leader && may_lack_leader_ &&
-      find_fault(due.request.fault, due.request.shape) != nullptr)
-    target = "one";
-  waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
-}
-
 void FaultRunner::happened(const NodeEvent& event, MonotonicTime now, RunOutput& output) {
   const bool is_taken = schedule_ && !stopped_ && schedule_->happened(event, now - schedule_start_);
   // It has lost a race, or came just too late.

@@ -203,7 +203,9 @@ bool ReadBack::is_wanted(const Read& read, const Answer& answer) {
 }
 
 bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
-  const bool has_started = listed_ && unanswered_ == 0 && nodes_.entries_show_start(now.monotonic);
+  // A queue answers "empty" also while the node that holds its values is starting.
+  const bool has_started =
+      !workload_.hides_values() && listed_ && unanswered_ == 0 && nodes_.entries_show_start(now.monotonic);
   if (recovered_ && nodes_.starting_until(now.monotonic) && !has_started) {
     began_ = now.monotonic;
     deadline_ = began_ + patience_;

@@ -210,8 +210,8 @@ void RunLoop::State::make_room_for_examiner(const ClientOutcome& outcome) {
   output->ends_idle_programs = true;
   tally.leave_unchecked(
       "clients-disconnected",
-      "the recovery while all clients stay connected. They were disconnected after the load, in case they "
-      "kept the examiner out. If the system has few workers, lower --concurrency");
+      "the recovery while all clients stay connected, because they were disconnected after the load. They "
+      "may have kept the examiner out. If the system has few workers, lower --concurrency");
 }
 
 void RunLoop::State::record(Op&& op) {

@@ -51,8 +51,8 @@ std::vector<SetElement> follow_elements(const RoundFacts& facts) {
         element.first_seen = element.first_seen.value_or(answer.time);
         element.last_seen = invoke.time;
         element.missed.reset();
-      } else if (!element.missed &&
-                 (element.last_seen || element.acknowledged.value_or(answer.time) < invoke.time)) {
+      } else if (!element.missed && std::min(element.first_seen.value_or(answer.time),
+                                             element.acknowledged.value_or(answer.time)) < invoke.time) {
         element.missed = answer.time;
       }
     }

@@ -7,7 +7,7 @@
 namespace ordeal::verdict {
 
 using report::FaultRecord;
-using report::RunVerdict;
+using RunVerdict = report::RunVerdict;
 
 // expectations.cc
 /// Turns the summary's counts into reasons why the run is vacuous. A second call adds nothing.
