@@ -61,7 +61,7 @@ more. It also checks histories that Jepsen and other tools recorded, and runs
 the same campaigns in virtual time.")
 set(CPACK_DEBIAN_ORDEAL_PACKAGE_DEPENDS "iproute2, iptables")
 set(CPACK_DEBIAN_ORDEAL_PACKAGE_RECOMMENDS "e2fsprogs") # for a real power loss
-set(CPACK_DEBIAN_ORDEAL_PACKAGE_SUGGESTS "openssh-client") # for --env ssh
+set(CPACK_DEBIAN_ORDEAL_PACKAGE_SUGGESTS "openssh-client, sqlite3") # for --env ssh, and for footprints
 install(DIRECTORY ${CMAKE_BINARY_DIR}/package/man1 DESTINATION ${CMAKE_INSTALL_MANDIR} COMPONENT ordeal EXCLUDE_FROM_ALL)
 # Headers alone, so its code is in our programs, and its licence wants to be seen.
 install(FILES /usr/share/doc/libcli11-dev/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal RENAME copyright.CLI11

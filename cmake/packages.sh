@@ -13,7 +13,7 @@ ORDEAL_BUILD_PACKAGES=(
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
 ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy clang-tools git python3 shellcheck flake8 mypy eslint node-typescript)
-ORDEAL_TEST_PACKAGES=('mold?' 'zsh?' 'fish?' procps python3 pkgconf git)
+ORDEAL_TEST_PACKAGES=('mold?' 'zsh?' 'fish?' curl procps python3 pkgconf git)
 ORDEAL_SITE_PACKAGES=(mkdocs mkdocs-material)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
@@ -22,8 +22,8 @@ ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patro
   mariadb-server galera-4 rsync python3-pymysql rabbitmq-server python3-amqp nats-server)
 # An engine of the tests' own, and what its compose project runs. Debian 13 has the client in a package of its own.
 ORDEAL_DOCKER_PACKAGES=(docker.io 'docker-cli?' curl etcd-server)
-# The programs in the images of docs/examples/shop.
-ORDEAL_SHOP_PACKAGES=(busybox-static gosu 'postgresql-15?' python3-psycopg2 python3-redis redis-server)
+# The programs in the images of docs/examples/shop, and the one with which Ordeal reads SQLite.
+ORDEAL_SHOP_PACKAGES=(busybox-static gosu 'postgresql-15?' python3-psycopg2 python3-redis redis-server sqlite3)
 # The machines of tests/ssh/lab. Installed without starting the server.
 ORDEAL_SSH_PACKAGES=(openssh-client openssh-server sudo nftables)
 

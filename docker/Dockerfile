@@ -14,7 +14,7 @@ COPY --from=docker:cli /usr/local/bin/docker /usr/local/bin/
 COPY --from=docker:cli /usr/local/libexec/docker/cli-plugins /usr/local/libexec/docker/cli-plugins
 COPY --from=build /source/build/ordeal_*.deb /tmp/
 RUN apt-get update \
-  && apt-get install --yes --no-install-recommends /tmp/ordeal_*.deb python3 \
+  && apt-get install --yes --no-install-recommends /tmp/ordeal_*.deb curl python3 sqlite3 \
   && rm -r /var/lib/apt/lists/* /tmp/ordeal_*.deb \
   && useradd --create-home --uid 1000 --user-group ordeal \
   && install --directory --owner ordeal /data

@@ -7,6 +7,7 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/headline/subject.h"
+#include "controller/run/command_terms.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/program_checker.h"
 #include "controller/systems/external/program_model.h"
@@ -60,6 +61,9 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
   if (system.empty() && had_checker_program(run, *plan)) checkers.push_back(withheld_program(run));
   if (has_own_workload(*plan) || programs->model)
     options.model = programs->model ? kOwnModel : plan->system.level;
+  if (uses_commands(*plan) && (options.prove || options.minimise))
+    return invalid_argument(
+        "--certificate and --minimise do not work with a system's commands. Leave them out");
   if (!has_own_workload(*plan)) return checkers;
   if (!options.model.empty()) return checkers;
   if (options.prove || options.minimise)
@@ -111,8 +115,9 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     checkers = *std::move(planned);
     options.checkers = checkers;
   }
-  // The simulator's invariants alone judged such a run, so only its stored findings count.
-  const bool has_no_model = as_planned && checkers.empty() && has_schedule(*run);
+  // The simulator's invariants alone judged such a run, or the verdict's own rules.
+  const bool has_no_model =
+      as_planned && checkers.empty() && (has_schedule(*run) || (plan && uses_commands(*plan)));
   if (has_no_model) options.model = "availability";  // It assumes nothing about the operations.
   // Not by check_file, because the headline chooses the violation.
   const bool minimise = std::exchange(options.minimise, false);
@@ -125,6 +130,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   if (as_planned && plan && has_own_workload(*plan) && plan->system.level.empty() &&
       options.model != kOwnModel)
     file->model = env::kProgramCheckerName;
+  if (has_no_model && plan && uses_commands(*plan)) file->model = plan->system.level;
   if (input.stored) {
     input.stored->as_planned = as_planned && !file->transactions;
     input.stored->has_other_checker = !system.empty();

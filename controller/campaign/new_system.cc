@@ -141,13 +141,17 @@ std::string application_text(const std::string& name, const std::string& source,
       "entry: [{}]  # the components that take requests\n\n"
       "# Without a client, Ordeal sends GET requests, and checks availability and recovery.\n"
       "options: {{port: {}, path: {}{}, hostname: localhost{}}}\n\n"
-      "# To check that nothing is lost, adapt client.py, and remove the # from these lines:\n"
+      "# To check the data too, remove the # from these lines, and adapt the request. It must store $MARK.\n"
+      "# commands:\n"
+      "#   write: >\n"
+      "#     curl -fsSL{} --max-redirs 0 -H \"Host: localhost\" \"$URL/orders\" -d \"customer=$MARK\"\n\n"
+      "# For more than commands can do, adapt client.py, and use these lines in their place:\n"
       "# client: [python3, client.py, \"{{{{port}}}}\"]\n"
       "# workloads: {{set: set-full}}\n",
       quoted_yaml(name), source, quoted_yaml(entry.name), entry.port,
       quoted_yaml(entry.path.empty() ? "/" : entry.path),
       entry.path.empty() ? ", status: 200-499" : ", status: 200-399",
-      entry.uses_tls ? R"(, https: "yes")" : "");
+      entry.uses_tls ? R"(, https: "yes")" : "", entry.uses_tls ? "k" : "");
 }
 
 }  // namespace

@@ -11,4 +11,4 @@ ordeal_library(cli
   DEPS ordeal::campaign ordeal::experiment_batch ordeal::learn ordeal::results ordeal::search ordeal::serve ordeal::shards CLI11::CLI11
   PRIVATE_DEPS ordeal::duties ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::workloads)
 
-ordeal_program(ordeal SOURCES main.cc DEPS ordeal::cli ordeal::os_version ordeal::systems)
+ordeal_program(ordeal SOURCES main.cc DEPS ordeal::cli ordeal::command_client ordeal::os_version ordeal::systems)

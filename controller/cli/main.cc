@@ -18,6 +18,7 @@
 #include "controller/env/docker/own_container.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/shards/shard_pod.h"
+#include "controller/systems/commands/command_client.h"
 #include "controller/systems/holder_process.h"
 #include "controller/systems/http/http_command.h"
 #include "os/version.h"
@@ -167,6 +168,8 @@ int run_program(int argc, char** argv) {
     return exit_with("holder", env::run_holder(fileno(stdin)), Stage::kRun);
   if (argc >= 2 && std::string(argv[1]) == http_system::kCommand)
     return exit_with(http_system::kCommand, http_system::run_program({argv + 2, argv + argc}), Stage::kNoRun);
+  if (argc == 3 && std::string(argv[1]) == commands::kClientCommand)
+    return exit_with(commands::kClientCommand, commands::run_client(argv[2]), Stage::kNoRun);
   if (argc == 4 && std::string(argv[1]) == env::docker::kReapCommand)
     return exit_with(env::docker::kReapCommand, env::docker::reap_run(argv[2], argv[3]), Stage::kRun);
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();

@@ -138,8 +138,8 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
   }
   if (system_kind(run.plan).can_be_simulated && run.plan.plants.empty())
     return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";
-  if (!run.plan.system.node_names.empty())
-    return "one run tries one order of faults. Add --test-count 10. To check data, write a client "
+  if (!run.plan.system.node_names.empty() && run.plan.system.level.empty())
+    return "one run tries one order of faults. Add --test-count 10. To check data, add a `write` command "
            "(docs/guides/your-application.md)";
   return "one run tries few faults. Add --test-count 10, or let `ordeal search` write the plans";
 }

@@ -43,6 +43,7 @@ SectionContent replicas_of_report(const ReportFacts& facts) {
 
 /// The sections below the verdict. See make_sections for the two exceptions to this order.
 constexpr std::array kReportSections = {
+    SectionRow{"commands", "Commands", commands_section},
     SectionRow{"locks", "Locks", lock_section},
     SectionRow{"violation", "Violation", violation_section},
     SectionRow{"anomalies", "Anomalies", anomalies_section},

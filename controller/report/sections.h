@@ -24,6 +24,8 @@ struct ReportFacts {
 [[nodiscard]] std::string verdict_section(const ReportFacts& facts);
 /// Empty without rounds. The nodes have their own names in it already.
 [[nodiscard]] SectionContent rounds_section(const ReportFacts& facts);
+/// The rows of wrong writes beside those of a right one, or the output of `test`. Empty without either.
+[[nodiscard]] SectionContent commands_section(const ReportFacts& facts);
 /// The counts, the seed, and how to repeat the run.
 [[nodiscard]] SectionContent summary_section(const ReportFacts& facts);
 /// Draws the witness that the headline describes, and folds the others.

@@ -2,6 +2,7 @@
 
 #include "common/check.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 
@@ -40,7 +41,10 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       share_(part_, baseline_, recorder, rng.split("shares")),
       disk_restarts_(part_, faults, recorder),
       quiescence_(part_),
-      backlog_(plan, recorder) {}
+      backlog_(plan, recorder) {
+  if (uses_commands(plan))
+    commands_ = (counts_marks(plan) ? make_mark_counts : make_test_runs)(part_, pool, recorder);
+}
 
 void Examiner::enter(Stage next) {
   ORDEAL_CHECK(next > stage_);
@@ -82,9 +86,11 @@ void Examiner::recorded(const Op& event) {
   damage_reads_.recorded(event);
   disk_restarts_.recorded(event);
   backlog_.recorded(event);
+  if (commands_) commands_->recorded(event);
 }
 
 void Examiner::ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output) {
+  if (!clients_.owns(ended.slot)) return commands_->ended(std::move(ended));
   clients_.ended(std::move(ended));
   take_replies(now, output);
 }
@@ -164,6 +170,7 @@ bool Examiner::run_starting(Now now, bool may_serve, MonotonicTime limit, RunOut
 bool Examiner::run_baseline(Now now, RunOutput& output) {
   if (!in_charge_) return true;
   const bool is_known = health_.run_starting(now.monotonic, output) &&
+                        (!commands_ || commands_->run_starting(now, output)) &&
                         quiescence_.run_starting(now, output) && baseline_.run_starting(now, output);
   take_replies(now.monotonic, output);
   return is_known;
@@ -173,6 +180,7 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (stage_ != Stage::kDone) health_.run_due(now.monotonic, no_fault, output);
   if (!in_charge_ || stage_ == Stage::kDone) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
+  if (commands_ && stage_ <= Stage::kRecovery) commands_->watch(now, no_fault, output);
   if (stage_ == Stage::kLoad ? !no_fault : faults_.is_restarting()) {
     baseline_.conclude(now.monotonic, output);
     nodes_.fault_active();
@@ -261,6 +269,13 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
     return is_overdue && recovery_.longest_probe(at) == Duration() ? RoundRecovery::kUnproven
                                                                    : RoundRecovery::kOpen;
   }
+  using Progress = CommandWatch::Progress;
+  if (const Progress progress = commands_ ? commands_->progress() : Progress::kSettled;
+      progress != Progress::kSettled) {
+    return progress == Progress::kOpen    ? RoundRecovery::kOpen
+           : progress == Progress::kStuck ? RoundRecovery::kUnproven
+                                          : RoundRecovery::kFailed;
+  }
   // A heal may cause an outage of its own a moment later, as when a node that rejoins forces an election.
   constexpr Duration kSecondLookAfter = seconds(1);
   first_well_ = first_well_.value_or(at);
@@ -332,6 +347,7 @@ bool Examiner::run_reads(Now now, bool changes_open, RunOutput& output) {
 bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) {
   if (stage_ == Stage::kRecovery) {
     if (recovery_.recovered() && !quiescence_.run_due(now, output)) return false;
+    if (recovery_.recovered() && commands_ && !commands_->run_final(now.monotonic)) return false;
     enter(Stage::kFinalReads);
     thorough_ = thorough_ && recovery_.recovered() && tally_.blames().empty();
     recovery_.begin_final_reads(now.monotonic, output);
@@ -370,6 +386,7 @@ bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) 
 void Examiner::stop(MonotonicTime now, RunOutput& output) {
   enter(Stage::kDone);
   clients_.abandon(output);
+  if (commands_) commands_->stop(output);
   recovery_.stop(now, output);
   health_.stop(now, output);
 }

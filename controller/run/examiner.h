@@ -4,6 +4,7 @@
 // clients, their policies or their timeouts. In the simulator it only checks `expect.every_node`.
 
 #include "controller/run/backlog.h"
+#include "controller/run/command_watch.h"
 #include "controller/run/damage_reads.h"
 #include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
@@ -37,7 +38,9 @@ class Examiner {
   void load_invoked(const Op& invoke, MonotonicTime now);
   void load_completed(Op invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void recorded(const Op& event);
-  [[nodiscard]] bool owns(ClientPool::Slot slot) const { return clients_.owns(slot); }
+  [[nodiscard]] bool owns(ClientPool::Slot slot) const {
+    return clients_.owns(slot) || (commands_ && commands_->owns(slot));
+  }
   void ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output);
 
   /// Whether the load may begin: somebody serves, and every node is alive. From `limit` on, the first is
@@ -45,6 +48,8 @@ class Examiner {
   [[nodiscard]] bool run_starting(Now now, bool may_serve, MonotonicTime limit, RunOutput& output);
   /// Follows `run_starting`. True: it is known how the system behaves without a fault.
   [[nodiscard]] bool run_baseline(Now now, RunOutput& output);
+  /// The baseline has shown that a load would prove nothing.
+  [[nodiscard]] bool has_given_up() const { return commands_ && commands_->has_given_up(); }
   /// What a node last said in place of an answer before the load; empty: nothing.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
@@ -58,7 +63,9 @@ class Examiner {
   /// The system has recovered only if it is still well at `not_before`.
   [[nodiscard]] RoundRecovery run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output);
   /// The load has to wait.
-  [[nodiscard]] bool asks_alone(MonotonicTime now) const { return share_.asks_alone(now); }
+  [[nodiscard]] bool asks_alone(MonotonicTime now) const {
+    return share_.asks_alone(now) || (commands_ && commands_->holds_load(now));
+  }
   [[nodiscard]] bool nears_accusation(MonotonicTime now) const {
     return recovery_.longest_probe(now) > plan_.expect_recovery / 4;
   }
@@ -126,6 +133,7 @@ class Examiner {
   DiskRestarts disk_restarts_;
   Quiescence quiescence_;
   Backlog backlog_;
+  std::unique_ptr<CommandWatch> commands_;  ///< null: the system has no `commands`
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;

@@ -4,6 +4,7 @@
 #include "checkers/final_reads.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -105,6 +106,8 @@ void ReadBack::list_reads(MonotonicTime now) {
   }
   if (only_probes()) {
     if (recovered_) tally_.waive_final_reads();
+    // The nodes of an application share their data.
+    if (counts_marks(plan_) && (plan_.nodes == 1 || !plan_.system.node_names.empty())) return;
     return tally_.leave_unchecked("no-final-reads",
                                   "the final state of each node, because this workload has no final reads");
   }

@@ -5,6 +5,7 @@
 #include "common/op_errors.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
 
@@ -177,6 +178,7 @@ bool RunLoop::State::is_ready() {
 bool RunLoop::State::run_starting() {
   if (is_ready()) {
     if (!examiner.run_baseline(now, *output)) return false;
+    if (examiner.has_given_up()) return begin_done(), true;
     if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
     if (!standing.failure()) return begin_load(), true;
     tally.blame(
@@ -212,7 +214,7 @@ void RunLoop::State::begin_load() {
   arrivals = Arrivals(plan.load, load_start, rng.split("arrivals"));
   output->notes.push_back("load begins");
   auto checker = workload->live_checker();
-  if (plan.system.promises_other()) {
+  if (plan.system.promises_other() && !uses_commands(plan)) {
     output->notes.push_back("no live checking, because the system only guarantees " + plan.system.level);
   } else if (!checker.ok()) {
     output->notes.push_back("no live checking: " + checker.error().message);

@@ -58,6 +58,13 @@ struct Connection {
   std::function<std::optional<std::string>()> workload_shortfall = {};
   /// Optional. Adds the system's own faults to those of the environment.
   std::function<FaultInjectorFactory(FaultInjectorFactory)> add_own_faults = {};
+
+  void also_on_event(std::function<void(const Op&)> next) {
+    on_event = [first = std::move(on_event), next = std::move(next)](const Op& event) {
+      if (first) first(event);
+      next(event);
+    };
+  }
 };
 
 /// What `ordeal search` may vary, and what it is expected to find.

@@ -11,6 +11,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "controller/report/events.h"
+#include "controller/run/command_terms.h"
 #include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
@@ -183,6 +184,7 @@ std::vector<report::TimeBounds> restart_times(const RoundFacts& facts) {
 std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding) {
   std::vector<TimedAnomaly> all;
   if (finding.checker == "availability") time_outages(facts, all);
+  if (finding.checker == kFootprintsChecker) all = time_wrong_writes(facts.history);
   const auto is_counted = [&](const std::string& code) {
     return std::ranges::any_of(all,
                                [&](const TimedAnomaly& each) { return each.exact && each.code == code; });

@@ -35,7 +35,8 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
     // The examiner's verdicts on health and shares stand at the end of their time, and the others at its
     // start.
     const Duration limit = facts.plan.expect_recovery;
-    const bool looks_back = witness.anomaly == "unhealthy" || witness.anomaly == "share-not-recovered";
+    const bool looks_back = witness.anomaly == "unhealthy" || witness.anomaly == "share-not-recovered" ||
+                            witness.anomaly == "test-not-recovered";
     const Duration from = history.time(shown_at(witness)) - (looks_back ? limit : Duration());
     if (!stalls.disturb(from, from + limit)) return false;
     blame_once(

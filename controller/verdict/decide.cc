@@ -53,6 +53,7 @@ void judge_history(const Plan& plan, const HistoryTable& history, const Evidence
   for (const auto& checker : checkers) decision.findings.push_back(checker->check(history, Budget()));
   if (evidence.real) append_all(decision.findings, evidence.real->own_findings);
   judge_health(plan, history, report::faults_of(history), decision);
+  judge_commands(plan, history, decision);
 }
 
 /// Whether a real run tested what its plan asks for.
@@ -105,6 +106,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   if (facts) {
     excuse_outages(*facts, decision);
     excuse_restarts(*facts, decision);
+    explain_undecided_commands(decision);
   }
   decision.verdict = judge(decision.findings, decision.vacuous);
   // A run that shows what is wrong proves something, though it could not do all that its plan expects.

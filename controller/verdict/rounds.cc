@@ -10,6 +10,7 @@
 #include "controller/report/events.h"
 #include "controller/report/fault_effects.h"
 #include "controller/run/backlog.h"
+#include "controller/run/command_terms.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
 
@@ -38,7 +39,8 @@ class RoundTable {
       lower(rounds_.back(), RoundOutcome::kInconclusive, "the run is vacuous");
     // Nobody knows whether a checker program looks at data.
     bool data_checked = decision.vacuous.empty() && restart_times(facts_).empty() &&
-                        (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty());
+                        (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty()) &&
+                        facts_.plan.system.level != kTestChecker;
     Duration examples_from = end_;
     for (const Finding& finding : decision.findings) {
       data_checked = data_checked && finding.verdict != Verdict::kUnknown;
@@ -152,6 +154,9 @@ class RoundTable {
       if (history_.type(line) == OpType::kFail) waited(line, std::nullopt);
     }
     for (const std::size_t line : nemesis_lines(history_, kShareProbe)) waited(line, std::nullopt);
+    for (const std::size_t line : nemesis_lines(history_, kTestRun)) {
+      if (history_.op(line).value.find("overdue") != nullptr) waited(line, std::nullopt);
+    }
     // A write that only waits behind a backlog is out of the fault's reach.
     for (const RoundResult& round : rounds_)
       harmful_until_.push_back(round.recovered_in ? round.healed + *round.recovered_in : round.ended);

@@ -9,3 +9,9 @@ application_test(compose_test docker compose_test.py Short docker 600)
 application_test(compose_long_test docker compose_test.py Long long 3600)
 application_test(compose_search_long_test docker compose_test.py LongSearch long 1200)
 application_test(chart_long_test k8s chart_test.py Long long 3600)
+application_test(footprints_test docker footprints_test.py Short docker 300)
+application_test(footprints_long_test docker footprints_test.py Long long 2400)
+add_test(NAME real_applications_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
+                                             ${CMAKE_CURRENT_SOURCE_DIR}/footprints_test.py Billing WordPress Gitea)
+set_tests_properties(real_applications_test PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE
+                                                       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)

@@ -150,6 +150,7 @@ inline const std::vector<Folder> kFolders = {
       "os",
       "checkers/checker.h",
       "checkers/consistency/consistency.h",
+      "checkers/detail_members.h",
       "checkers/driver/json_model.h",
       "checkers/driver/models.h",
       "checkers/formats/json_text.h",

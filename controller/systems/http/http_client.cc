@@ -201,7 +201,7 @@ Value::Map Client::set_up(const Value& request) {
   const char* next_step = *statuses.begin() / 100 == 3
                               ? "Redirects are not followed. If this one leads to an installer or a login, "
                                 "the run tests little, so choose another page with --set path"
-                              : "To check data too, follow docs/guides/your-application.md";
+                              : "To check data too, add a `write` command (docs/guides/your-application.md)";
   return {{"type", "ok"}, {"note", fmt::format("{}. {}", seen, next_step)}};
 }
 

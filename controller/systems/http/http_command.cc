@@ -25,18 +25,8 @@ Result<std::uint64_t> number_in_variable(const char* name) {
 }
 
 Status run_client(const std::vector<std::string>& options) {
-  std::signal(SIGPIPE, SIG_IGN);  // A node that is killed may close a TLS connection while we write.
   Client client(parse_settings(options, os::variable("ORDEAL_HTTP_HEADER")));
-  for (std::string line; std::getline(std::cin, line);) {
-    const Result<Value> request = parse_json(line);
-    if (!request.ok() || request->find("id") == nullptr)
-      return invalid_argument("a request must be a JSON object with an id");
-    Value::Map answer = client.answer(*request);
-    answer["id"] = *request->find("id");
-    fmt::print("{}\n", print_json(Value(std::move(answer))));
-    std::fflush(stdout);
-  }
-  return {};
+  return answer_requests([&](const Value& request) { return client.answer(request); });
 }
 
 Status run_generator(const std::vector<std::string>& options) {
@@ -83,6 +73,20 @@ Status run_checker(const std::vector<std::string>& options) {
 }
 
 }  // namespace
+
+Status answer_requests(const std::function<Value::Map(const Value& request)>& answer) {
+  std::signal(SIGPIPE, SIG_IGN);  // A node that is killed may close a TLS connection while we write.
+  for (std::string line; std::getline(std::cin, line);) {
+    const Result<Value> request = parse_json(line);
+    if (!request.ok() || request->find("id") == nullptr)
+      return invalid_argument("a request must be a JSON object with an id");
+    Value::Map reply = answer(*request);
+    reply["id"] = *request->find("id");
+    fmt::print("{}\n", print_json(Value(std::move(reply))));
+    std::fflush(stdout);
+  }
+  return {};
+}
 
 Status run_program(const std::vector<std::string>& words) {
   const std::string role = words.empty() ? std::string() : words.front();

@@ -3,7 +3,9 @@
 // They are part of `ordeal`, so that a controller Job needs no second image.
 
 #include "common/result.h"
+#include "common/value.h"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -14,5 +16,8 @@ inline constexpr const char* kCommand = "http-system";
 
 /// Reads standard input and writes standard output. `words` follow the command's name.
 [[nodiscard]] Status run_program(const std::vector<std::string>& words);
+
+/// The loop of a client program. `answer` gives the answer to a request, without its `id`.
+[[nodiscard]] Status answer_requests(const std::function<Value::Map(const Value& request)>& answer);
 
 }  // namespace ordeal::http_system

@@ -10,6 +10,11 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   add_test(NAME systems_extending_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extending_test.py)
   add_test(NAME systems_rules_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
   add_test(NAME systems_http_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py)
+  add_test(NAME systems_commands_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Short)
+  add_test(NAME systems_commands_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Long)
+  set_tests_properties(systems_commands_test systems_commands_long_test PROPERTIES
+                       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
+  set_tests_properties(systems_commands_long_test PROPERTIES LABELS long)
   add_test(NAME findings_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings.py --runs 1 --no-cures
                                       $<TARGET_FILE:ordeal> etcd-stale-read mariadb-lost-update)
   set_tests_properties(findings_test PROPERTIES LABELS integration TIMEOUT 600)

@@ -1,0 +1,80 @@
+// What a report shows of a system's `commands`: the rows of wrong writes, or the output of its test.
+
+#include "checkers/simple/stall_times.h"
+#include "controller/report/sections.h"
+#include "controller/report/wording.h"
+#include "controller/run/footprints.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::report {
+namespace {
+
+std::string marked_rows_html(const Value& example, const std::string& place) {
+  const std::int64_t count = counts_in(example.find("counts"))[place];
+  std::string html =
+      fmt::format("<strong>{}</strong>", place == kReadPlace ? count_words(count, "time", "times")
+                                                             : count_words(count, "row", "rows"));
+  if (const Value* rows = example.find("rows")) {
+    for (const std::string& row : detail_texts(*rows, place))
+      html += fmt::format("<p><code>{}</code></p>", escape_html(row));
+  }
+  return html;
+}
+
+SectionContent footprints_content(std::span<const Value> examples) {
+  if (examples.empty()) return {};
+  std::vector<std::string> heads = {"place"};
+  for (const Value& example : examples)
+    heads.push_back(
+        escape_html(fmt::format("{}: {}", detail_text(example, "state"), detail_text(example, "mark"))));
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [place, count] : counts_in(examples.front().find("counts"))) {
+    std::vector<std::string>& cells = rows.emplace_back(1, escape_html(place));
+    for (const Value& example : examples) cells.push_back(marked_rows_html(example, place));
+  }
+  return {"Wrong writes beside a right one",
+          cards_table("The rows that hold each write's mark, or refer to such a row. If a table is only best "
+                      "effort, list it under <code>ignore</code>.",
+                      heads, rows)};
+}
+
+SectionContent test_content(std::span<const Value> outputs) {
+  std::string html;
+  for (const Value& run : outputs) {
+    const std::string error = detail_text(run, "error");
+    const bool is_overdue = run.find("overdue") != nullptr;
+    html += fmt::format(
+        R"(<details{}><summary>At {}: {}</summary><pre class="tall" tabindex="0">{}</pre></details>)",
+        is_overdue ? " open" : "", moment_words(Duration(detail_number(run, "began"))),
+        error.empty()                     ? "passed"
+        : is_overdue                      ? "still failed after the time to recover"
+        : run.find("in_fault") != nullptr ? "failed during a fault, which is allowed"
+                                          : "failed while no fault was active",
+        escape_html(detail_text(run, "output")));
+  }
+  return {html.empty() ? "" : "The output of test", html};
+}
+
+}  // namespace
+
+SectionContent commands_section(const ReportFacts& facts) {
+  for (const Finding& finding : facts.verdict.findings) {
+    if (finding.checker == kFootprintsChecker)
+      return footprints_content(detail_list(finding.details, "examples"));
+  }
+  // From the history, because a run that is vacuous for its test has no finding about it.
+  constexpr std::size_t kOutputsMax = 10;
+  const HistoryTable& history = facts.input.history;
+  Value::List outputs;
+  for (const std::size_t position : nemesis_lines(history, kTestRun)) {
+    Op line = history.op(position);
+    const bool is_overdue = line.value.find("overdue") != nullptr;
+    if (line.value.find("output") == nullptr || (!is_overdue && outputs.size() >= kOutputsMax)) continue;
+    set_detail(line.value, "error", line.error);
+    outputs.insert(is_overdue ? outputs.begin() : outputs.end(), std::move(line.value));
+  }
+  return test_content(outputs);
+}
+
+}  // namespace ordeal::report

@@ -1,0 +1,53 @@
+#pragma once
+// What the examiner, the verdict and the client of a system's `commands` share: the names of their requests
+// and of their lines in the history, and the form of a mark. See docs/formats/commands.md.
+
+#include "controller/plan/system_kind.h"
+
+#include <cstdint>
+#include <string_view>
+
+namespace ordeal {
+
+// The workloads, and the SystemPlan::level and the checker of each.
+inline constexpr const char* kWriteCommand = "write";
+inline constexpr const char* kTestCommand = "test";
+inline constexpr const char* kFootprintsChecker = "footprints";
+inline constexpr const char* kTestChecker = "test-command";
+
+// Further requests. A write without a value gets a mark that nobody counts.
+inline constexpr const char* kSetUpAgain = "setup-again";
+inline constexpr const char* kCountMarks = "count-marks";
+inline constexpr const char* kReach = "reach";
+
+// The nemesis's lines. docs/formats/history.md has their members.
+inline constexpr std::string_view kMarkCount = "mark-count";
+inline constexpr std::string_view kRightFootprint = "footprint";
+inline constexpr std::string_view kMarksSettled = "marks-settled";
+inline constexpr std::string_view kTestRun = "test-run";
+
+/// The place that stands for the output of `read`.
+inline constexpr const char* kReadPlace = "read";
+
+/// A mark is a prefix of the run, and then the write's number from 1 on, with this many digits.
+inline constexpr std::size_t kMarkDigits = 7;
+inline constexpr std::int64_t kMarksMax = 9'999'999;
+
+/// 0: these are not the digits of a mark.
+[[nodiscard]] constexpr std::int64_t mark_number(std::string_view digits) {
+  std::int64_t number = 0;
+  for (const char digit : digits) {
+    if (digits.size() != kMarkDigits || digit < '0' || digit > '9') return 0;
+    number = number * 10 + (digit - '0');
+  }
+  return number;
+}
+
+[[nodiscard]] inline bool counts_marks(const Plan& plan) {
+  return has_own_workload(plan) && plan.system.level == kFootprintsChecker;
+}
+[[nodiscard]] inline bool uses_commands(const Plan& plan) {
+  return counts_marks(plan) || (has_own_workload(plan) && plan.system.level == kTestChecker);
+}
+
+}  // namespace ordeal

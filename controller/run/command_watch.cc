@@ -1,0 +1,103 @@
+#include "controller/run/command_watch.h"
+
+#include "common/user_text.h"
+#include "controller/run/backlog.h"
+#include "controller/run/command_terms.h"
+
+#include <fmt/format.h>
+
+namespace ordeal {
+namespace {
+
+constexpr Duration kSetUpRest = milliseconds(500);
+
+}  // namespace
+
+CommandWatch::CommandWatch(const ExaminerPart& part, ClientPool& pool, Recorder& recorder)
+    : ExaminerPart(part), recorder_(recorder), own_(pool, nullptr) {}
+
+NodeId CommandWatch::next_entry() {
+  std::vector<NodeId> serving = nodes_.entries();
+  std::erase_if(serving, [&](NodeId node) { return !nodes_.at(node).served; });
+  return serving.empty() ? nodes_.entries().front() : serving[turn_++ % serving.size()];
+}
+
+void CommandWatch::ask(std::string_view f, Value value, Duration timeout, Now now, RunOutput& output) {
+  ORDEAL_CHECK(!std::exchange(is_asking_, true));
+  if (asked_ == kNoNode) asked_ = next_entry();
+  own_.send({make_op({}, f, {}, std::move(value)), asked_, Purpose::kProbe, timeout}, now, output);
+}
+
+void CommandWatch::give_up(std::string_view code, std::string text) {
+  tally_.blame(code, std::move(text));
+  has_given_up_ = true;
+}
+
+void CommandWatch::settle(bool has_waited, MonotonicTime now, RunOutput& output) {
+  if (has_waited) recorder_.append(make_op(kNemesisProcess, kCaughtUp, {}), now, output);
+  progress_ = Progress::kSettled;
+}
+
+void CommandWatch::set_up(Now now, RunOutput& output) {
+  if (!owes_setup_ || is_fault_active_ || now.monotonic < next_setup_ || std::exchange(is_setting_up_, true))
+    return;
+  // A `setup` that hangs on a dead connection must not use up the system's time to recover.
+  const Duration timeout =
+      setup_length_ ? std::max(examiner_timeout(plan_), *setup_length_ * 4) : plan_.system.start_timeout;
+  own_.send({make_op({}, kSetUpAgain, {}), next_entry(), Purpose::kProbe, timeout}, now, output);
+}
+
+void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime now) {
+  is_setting_up_ = false;
+  has_setup_ = reply.completion.error != "unsupported";
+  const bool succeeded = !has_setup_ || reply.completion.type == OpType::kOk;
+  const std::string error = terminal_text(reply.completion.error, 500);
+  if (!setup_length_) {
+    setup_length_ = now - reply.request.sent;
+    if (!succeeded)
+      give_up("commands-failed",
+              fmt::format("`setup` failed when it ran a second time, before any fault: {}. "
+                          "It runs after each heal, so make it safe to repeat",
+                          error));
+  }
+  next_setup_ = now + kSetUpRest;
+  if (!is_quiet_since(reply.request.sent)) return;
+  if (succeeded) owes_setup_ = false;
+  const bool is_late = reply.request.sent > healed_at_ + plan_.expect_recovery && !nodes_.starting_until(now);
+  if (succeeded || !is_late || has_given_up_) return;
+  owes_setup_ = false;
+  tally_.leave_unchecked("setup", "the recovery of `setup`, which kept failing after a heal: " + error);
+}
+
+void CommandWatch::take_replies(MonotonicTime now, RunOutput& output) {
+  for (const ExaminerClients::Reply& reply : own_.take_replies()) {
+    if (reply.request.op.f == kSetUpAgain) {
+      take_setup(reply, now);
+      continue;
+    }
+    is_asking_ = false;
+    if (reply.completion.type != OpType::kOk) asked_ = kNoNode;
+    replied(reply, now, output);
+  }
+}
+
+bool CommandWatch::run_starting(Now now, RunOutput& output) {
+  take_replies(now.monotonic, output);
+  if (has_given_up_) return true;
+  set_up(now, output);
+  return is_set_up() && run_baseline(now, output);
+}
+
+void CommandWatch::watch(Now now, bool no_fault, RunOutput& output) {
+  if (std::exchange(is_fault_active_, !no_fault) && no_fault) {
+    healed_at_ = now.monotonic;
+    owes_setup_ = has_setup_;
+    healed();
+  }
+  if (is_fault_active_) progress_ = Progress::kOpen;
+  take_replies(now.monotonic, output);
+  set_up(now, output);
+  run_due(now, output);
+}
+
+}  // namespace ordeal

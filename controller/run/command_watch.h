@@ -1,0 +1,92 @@
+#pragma once
+// The examiner's part for a system with `commands`. It repeats `setup` after each heal. Its two kinds then
+// wait for the marks of the writes (mark_counts.cc), or for a test that passes (test_runs.cc). Their requests
+// have clients of their own, because an answer does not show that a node serves.
+
+#include "controller/run/examiner_part.h"
+#include "controller/run/recorder.h"
+
+#include <memory>
+
+namespace ordeal {
+
+class CommandWatch : protected ExaminerPart {
+ public:
+  /// Since the latest heal. kStuck: the wait was in vain, but that accuses nobody yet.
+  enum class Progress : std::uint8_t { kOpen, kSettled, kStuck, kFailed };
+
+  /// All references must outlive this.
+  CommandWatch(const ExaminerPart& part, ClientPool& pool, Recorder& recorder);
+  CommandWatch(const CommandWatch&) = delete;
+  CommandWatch& operator=(const CommandWatch&) = delete;
+  virtual ~CommandWatch() = default;
+
+  /// A client's event has entered the history.
+  virtual void recorded(const Op& /*event*/) {}
+  [[nodiscard]] bool owns(ClientPool::Slot slot) const { return own_.owns(slot); }
+  void ended(ClientPool::Ended ended) { own_.ended(std::move(ended)); }
+
+  /// True: the baseline is over.
+  [[nodiscard]] bool run_starting(Now now, RunOutput& output);
+  /// The baseline has shown that the run can prove nothing, and the tally has the reason.
+  [[nodiscard]] bool has_given_up() const { return has_given_up_; }
+  /// To be told after each step, from the beginning of the load on.
+  void watch(Now now, bool no_fault, RunOutput& output);
+  [[nodiscard]] Progress progress() const { return progress_; }
+  [[nodiscard]] virtual bool holds_load(MonotonicTime /*now*/) const { return false; }
+  /// After the final recovery. True: it is over.
+  [[nodiscard]] virtual bool run_final(MonotonicTime now) = 0;
+  void stop(RunOutput& output) { own_.abandon(output); }
+
+ protected:
+  [[nodiscard]] virtual bool run_baseline(Now now, RunOutput& output) = 0;
+  /// During the load and after it, also while a fault is active.
+  virtual void run_due(Now now, RunOutput& output) = 0;
+  virtual void healed() = 0;
+  virtual void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) = 0;
+
+  /// Requires: may_ask().
+  void ask(std::string_view f, Value value, Duration timeout, Now now, RunOutput& output);
+  /// One request is open at a time, and `rest_until_` has passed.
+  [[nodiscard]] bool may_ask(MonotonicTime now) const { return !is_asking_ && now >= rest_until_; }
+  /// Whether `setup` has succeeded since the latest heal, or has had its time.
+  [[nodiscard]] bool is_set_up() const { return !is_fault_active_ && !owes_setup_; }
+  /// No fault has been active from this time on.
+  [[nodiscard]] bool is_quiet_since(MonotonicTime time) const {
+    return !is_fault_active_ && time >= healed_at_;
+  }
+  /// An entry node that has served, and another one each time.
+  [[nodiscard]] NodeId next_entry();
+  void give_up(std::string_view code, std::string text);
+  /// Ends the wait after a heal. `has_waited`: the time until now counts as recovery.
+  void settle(bool has_waited, MonotonicTime now, RunOutput& output);
+
+  Recorder& recorder_;
+  Progress progress_ = Progress::kSettled;
+  MonotonicTime healed_at_;
+  MonotonicTime rest_until_;
+  NodeId asked_;  ///< by `ask`. Another node takes its place after a request that fails
+
+ private:
+  void take_replies(MonotonicTime now, RunOutput& output);
+  void take_setup(const ExaminerClients::Reply& reply, MonotonicTime now);
+  void set_up(Now now, RunOutput& output);
+
+  ExaminerClients own_;
+  std::size_t turn_ = 0;
+  bool is_asking_ = false;
+  bool is_fault_active_ = false;
+  bool has_given_up_ = false;
+  bool has_setup_ = true;
+  bool owes_setup_ = true;
+  bool is_setting_up_ = false;
+  MonotonicTime next_setup_;
+  std::optional<Duration> setup_length_;  ///< in the baseline
+};
+
+[[nodiscard]] std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool,
+                                                             Recorder& recorder);
+[[nodiscard]] std::unique_ptr<CommandWatch> make_test_runs(const ExaminerPart& part, ClientPool& pool,
+                                                           Recorder& recorder);
+
+}  // namespace ordeal

@@ -1,0 +1,275 @@
+#include "controller/run/footprints.h"
+
+#include "checkers/detail_members.h"
+#include "common/user_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal {
+namespace {
+
+/// A write is no longer just waiting in a queue once one has come through that began this much later.
+constexpr Duration kOvertakenAfter = seconds(1);
+constexpr std::size_t kMarksPerReadMax = 200;
+
+/// Of a count: these writes have left so many marks each.
+struct MarkRun {
+  std::int64_t first = 0;
+  std::int64_t last = -1;
+  std::int64_t count = 0;
+};
+
+MarkRun mark_run_of(const Value& list) {
+  const Value::List* parts = list.as_list();
+  const auto is_number = [](const Value& part) { return part.as_int() != nullptr; };
+  if (parts == nullptr || parts->size() != 3 || !std::ranges::all_of(*parts, is_number)) return {};
+  return {*(*parts)[0].as_int(), *(*parts)[1].as_int(), *(*parts)[2].as_int()};
+}
+
+}  // namespace
+
+std::string footprint_text(const Footprints::Counts& counts) {
+  std::string text;
+  for (const auto& [place, count] : counts) {
+    text += fmt::format("{}{} in {}", text.empty() ? "" : ", ", count,
+                        place == kReadPlace ? "the output of `read`" : terminal_text(place));
+  }
+  return text.empty() ? "nothing" : text;
+}
+
+Footprints::Counts counts_in(const Value* map) {
+  Footprints::Counts counts;
+  if (map == nullptr || map->as_map() == nullptr) return counts;
+  for (const auto& [place, count] : *map->as_map()) {
+    if (count.as_int() != nullptr) counts[place] = *count.as_int();
+  }
+  return counts;
+}
+
+void Footprints::add(const Op& event, std::size_t position) {
+  if (event.process != kNemesisProcess) return add_write(event, position);
+  if (event.f == kMarkCount) return add_count(event);
+  if (event.f != kRightFootprint) return;
+  right_ = counts_in(event.value.find("places"));
+  baseline_ = last_number();
+  is_stated_ = event.value.find("stated") != nullptr;
+  is_atomic_ = event.value.find("atomic") != nullptr;
+  for (const auto& [name, right] : right_) date_cells(places_[name], right, event.time);
+}
+
+void Footprints::add_write(const Op& event, std::size_t position) {
+  const std::string* mark = event.value.as_string();
+  if (event.f != kWriteCommand || mark == nullptr || mark->size() < kMarkDigits) return;
+  const std::int64_t number = mark_number(std::string_view(*mark).substr(mark->size() - kMarkDigits));
+  if (number == 0) return;
+  writes_.resize(std::max(last_number(), number));
+  Write& write = writes_[number - 1];
+  if (event.type == OpType::kInvoke) {
+    write = {*mark, position, std::nullopt, event.time, event.time};
+    ++open_;
+    return;
+  }
+  --open_;
+  write.complete = position;
+  write.ended = event.time;
+  write.is_acknowledged = event.type == OpType::kOk;
+  if (!write.is_acknowledged) return;
+  ++acknowledged_;
+  newest_ = std::max(newest_, number);
+}
+
+void Footprints::add_count(const Op& line) {
+  const Value* places = line.value.find("places");
+  if (places == nullptr || places->as_map() == nullptr) return;
+  const Duration began(detail_number(line.value, "began"));
+  const Duration quiet_since(detail_number(line.value, "quiet_since"));
+  last_count_ = line.time;
+  for (const auto& each : *places->as_map()) {
+    Place& place = places_[each.first];
+    place.cells.resize(writes_.size());
+    const auto right = right_.find(each.first);
+    for (const Value& list : detail_list(*places, each.first)) {
+      const MarkRun run = mark_run_of(list);
+      for (std::int64_t n = std::max<std::int64_t>(run.first, 1); n <= std::min(run.last, last_number());
+           ++n) {
+        Cell& cell = place.cells[n - 1];
+        // A stale replica may hide a mark for a moment.
+        if (right == right_.end() || run.count >= right->second) {
+          cell.left_without_fault = false;
+        } else if (cell.count > run.count && cell.counted >= quiet_since) {
+          cell.left_without_fault = true;
+        }
+        cell.count = run.count;
+        cell.counted = began;
+      }
+    }
+    if (right != right_.end()) date_cells(place, right->second, line.time);
+  }
+}
+
+void Footprints::date_cells(Place& place, std::int64_t right, Duration now) {
+  for (std::size_t i = 0; i < place.cells.size(); ++i) {
+    if (place.cells[i].count >= right) place.newest_right = std::max(place.newest_right, writes_[i].began);
+  }
+  for (std::size_t i = 0; i < place.cells.size(); ++i) {
+    Cell& cell = place.cells[i];
+    const Write& write = writes_[i];
+    if (cell.count == right) {
+      cell.last_right = cell.counted;
+      cell.wrong_since.reset();
+    } else if (cell.count && !cell.wrong_since) {
+      const bool is_overtaken =
+          write.complete && cell.counted > write.ended && place.newest_right >= write.ended + kOvertakenAfter;
+      if (cell.count > right || cell.last_right || is_overtaken) cell.wrong_since = now;
+    }
+  }
+}
+
+const Footprints::Cell& Footprints::cell(const std::string& place, std::int64_t number) const {
+  static const Cell uncounted;
+  const auto found = places_.find(place);
+  return found == places_.end() || number > std::ssize(found->second.cells) ? uncounted
+                                                                            : found->second.cells[number - 1];
+}
+
+Footprints::Counts Footprints::counts_of(std::int64_t number) const {
+  Counts counts;
+  for (const auto& [name, place] : places_) {
+    if (const std::optional<std::int64_t> count = cell(name, number).count) counts[name] = *count;
+  }
+  return counts;
+}
+
+std::vector<std::string> Footprints::places() const {
+  std::vector<std::string> names;
+  names.reserve(places_.size());
+  for (const auto& [name, place] : places_) names.push_back(name);
+  return names;
+}
+
+Footprints::Counts Footprints::common() const {
+  Counts counts = newest_ == 0 ? Counts() : counts_of(newest_);
+  std::erase_if(counts, [&](const auto& each) {
+    bool differs = each.second == 0;
+    for (std::int64_t n = 1; n <= last_number(); ++n)
+      differs = differs || (write(n).is_acknowledged && cell(each.first, n).count != each.second);
+    return differs;
+  });
+  return counts;
+}
+
+/// A queue or a window drops its oldest marks first. A place that keeps those of the baseline is none, even
+/// if later ones leave it: that is what a cleanup does which mistakes a write for an orphan.
+bool Footprints::is_window(const Place& place, std::int64_t right) const {
+  bool has_dropped_baseline = false;
+  for (std::int64_t i = 0; i < std::min(baseline_, std::ssize(place.cells)); ++i)
+    has_dropped_baseline =
+        has_dropped_baseline || (writes_[i].is_acknowledged && place.cells[i].count < right);
+  return !is_stated_ && has_dropped_baseline && std::ranges::any_of(place.cells, &Cell::left_without_fault);
+}
+
+Footprints::Counts Footprints::checked() const {
+  Counts counts = right_;
+  std::erase_if(counts, [&](const auto& each) { return is_window(places_.at(each.first), each.second); });
+  return counts;
+}
+
+std::vector<std::string> Footprints::uneven() const {
+  std::vector<std::string> names = places();
+  std::erase_if(names, [&](const std::string& name) {
+    return right_.contains(name) ||
+           std::ranges::none_of(places_.at(name).cells, [](const Cell& each) { return each.count > 0; });
+  });
+  return names;
+}
+
+std::int64_t Footprints::count_pending(Duration time) const {
+  const Counts counts = checked();
+  std::int64_t pending = 0;
+  for (std::int64_t n = 1; n <= last_number(); ++n) {
+    const auto is_open = [&](const auto& each) {
+      return cell(each.first, n).count != each.second && !cell(each.first, n).wrong_since;
+    };
+    if (write(n).is_acknowledged && write(n).ended <= time && std::ranges::any_of(counts, is_open)) ++pending;
+  }
+  return pending;
+}
+
+std::int64_t Footprints::count_unseen(Duration time) const {
+  const Counts counts = checked();
+  std::int64_t unseen = 0;
+  for (std::int64_t n = 1; n <= last_number(); ++n) {
+    const auto is_old = [&](const auto& each) {
+      return cell(each.first, n).counted < std::max(time, write(n).ended);
+    };
+    if (!write(n).mark.empty() && std::ranges::any_of(counts, is_old)) ++unseen;
+  }
+  return unseen;
+}
+
+std::optional<Footprints::WrongWrite> Footprints::judge(std::int64_t number, const Counts& checked) const {
+  const Write& its = write(number);
+  bool has_any = false;
+  std::optional<WrongWrite> doubled;
+  std::optional<WrongWrite> lacking;
+  for (const auto& [place, right] : checked) {
+    const Cell& here = cell(place, number);
+    if (!here.count || here.counted < its.ended) return std::nullopt;
+    has_any = has_any || here.count > 0;
+    if (here.count == right) continue;
+    std::optional<WrongWrite>& found = here.count > right ? doubled : lacking;
+    // A second copy may come long after the fault that caused the retry.
+    const Duration from = here.count > right ? its.began : here.last_right.value_or(its.began);
+    const Duration to = here.wrong_since.value_or(last_count_);
+    if (!found || to < found->to) found = WrongWrite{number, Defect::kDoubled, true, from, to};
+  }
+  if (doubled || !lacking) return doubled;
+  if (!has_any && !its.is_acknowledged) return std::nullopt;
+  lacking->defect = has_any ? Defect::kHalfDone : Defect::kLost;
+  lacking->is_violation = its.is_acknowledged || is_atomic_;
+  return lacking;
+}
+
+std::vector<Footprints::WrongWrite> Footprints::wrong() const {
+  const Counts counts = checked();
+  std::vector<WrongWrite> all;
+  for (std::int64_t n = 1; n <= last_number(); ++n) {
+    if (const std::optional<WrongWrite> found = judge(n, counts)) all.push_back(*found);
+  }
+  return all;
+}
+
+std::int64_t Footprints::right_example() const {
+  const Counts counts = checked();
+  for (std::int64_t n = newest_; n > 0; --n) {
+    const auto is_right = [&](const auto& each) { return cell(each.first, n).count == each.second; };
+    if (write(n).is_acknowledged && std::ranges::all_of(counts, is_right)) return n;
+  }
+  return 0;
+}
+
+std::vector<std::int64_t> Footprints::marks_to_read(Duration time) const {
+  const auto right = right_.find(kReadPlace);
+  std::vector<std::int64_t> marks;
+  for (std::int64_t n = 1; n <= last_number(); ++n) {
+    const Cell& here = cell(kReadPlace, n);
+    // Between the faults, a write that is known to be wrong can wait for the end.
+    const bool is_wrong = right != right_.end() && here.count != right->second &&
+                          (time > Duration() || !here.wrong_since) &&
+                          (write(n).is_acknowledged || here.count > 0);
+    if (write(n).complete && (here.counted < std::max(time, write(n).ended) || is_wrong)) marks.push_back(n);
+  }
+  std::ranges::stable_sort(marks, {}, [&](std::int64_t n) { return cell(kReadPlace, n).counted; });
+  marks.resize(std::min(marks.size(), kMarksPerReadMax));
+  // The newest shows that the command still works, and the oldest whether marks expire.
+  std::int64_t oldest = 1;
+  while (oldest < newest_ && !(cell(kReadPlace, oldest).count > 0)) ++oldest;
+  for (const std::int64_t n : {oldest, newest_}) {
+    if (newest_ > 0 && std::ranges::count(marks, n) == 0) marks.insert(marks.begin(), n);
+  }
+  return marks;
+}
+
+}  // namespace ordeal

@@ -1,0 +1,300 @@
+// When the marks are counted: in the baseline until they stand still, after each heal until the writes of
+// that round have come through, and in the end for as long as the number of wrong writes falls.
+
+#include "checkers/detail_members.h"
+#include "common/user_text.h"
+#include "controller/run/command_watch.h"
+#include "controller/run/footprints.h"
+
+#include <fmt/format.h>
+
+namespace ordeal {
+namespace {
+
+constexpr std::int64_t kSampleWrites = 8;
+constexpr Duration kCountTimeout = seconds(120);
+constexpr Duration kCountRest = milliseconds(500);
+constexpr Duration kBaselineStill = seconds(5);
+/// For a second copy that a retry is about to make.
+constexpr Duration kFinalStill = seconds(3);
+/// By then the load has made writes that can overtake those of the round.
+constexpr Duration kHoldAfter = milliseconds(1500);
+constexpr Duration kHeldWriteGap = seconds(2);
+/// Counts between the faults stop once they have taken this long, if even the fastest was slow.
+constexpr Duration kSlowCountsMax = seconds(20);
+constexpr Duration kSlowCount = seconds(1);
+
+class MarkCounts final : public CommandWatch {
+ public:
+  using CommandWatch::CommandWatch;
+
+  void recorded(const Op& event) override { footprints_.add(event, static_cast<std::size_t>(event.index)); }
+
+  /// Otherwise a slow worker would never catch up, and the next fault would hit this round's writes.
+  [[nodiscard]] bool holds_load(MonotonicTime now) const override {
+    return stage_ == Stage::kLoad && progress_ == Progress::kOpen && plan_.random_faults &&
+           plan_.random_faults->in_rounds && wait_ && is_quiet_since(wait_->began) && wait_->counts >= 2 &&
+           now > wait_->began + kHoldAfter;
+  }
+
+  bool run_final(MonotonicTime now) override {
+    if (stage_ == Stage::kLoad && footprints_.count_open() == 0) {
+      stage_ = Stage::kFinal;
+      wait_ = Wait{now};
+    }
+    return stage_ == Stage::kDone;
+  }
+
+ private:
+  /// Only ever moves forward.
+  enum class Stage : std::uint8_t { kBaseline, kLoad, kFinal, kRows, kDone };
+  struct Wait {
+    MonotonicTime began;
+    MonotonicTime progressed = began;
+    MonotonicTime counted = began;  ///< when the latest count began that succeeded
+    std::int64_t fewest = INT64_MAX;
+    int counts = 0;
+  };
+
+  [[nodiscard]] Duration at(MonotonicTime time) const { return recorder_.since_start(time); }
+
+  void append(std::string_view f, Value::Map value, MonotonicTime now, RunOutput& output) {
+    recorder_.append(make_op(kNemesisProcess, f, {}, std::move(value)), now, output);
+    recorded(output.history.back());
+  }
+
+  void write(Now now, RunOutput& output) {
+    const NodeId node = next_entry();
+    last_write_ = now.monotonic;
+    if (std::optional<Op> op = workload_.next(rng_, clients_.next_process(node)))
+      clients_.send({*std::move(op), node, Purpose::kDrawn, examiner_timeout(plan_)}, now, output);
+  }
+
+  void count(Now now, RunOutput& output) {
+    const bool is_whole = stage_ == Stage::kBaseline || (stage_ == Stage::kFinal && wait_->counts == 0);
+    Value::Map request{
+        {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", stage_ != Stage::kLoad}};
+    Value::List places;
+    for (const std::string& place : footprints_.places()) {
+      if (stage_ == Stage::kBaseline || footprints_.right().contains(place)) places.emplace_back(place);
+    }
+    request["places"] = std::move(places);
+    const Duration fresh = stage_ == Stage::kLoad       ? Duration()
+                           : stage_ == Stage::kBaseline ? at(now.monotonic)
+                                                        : at(wait_->began);
+    const std::vector<std::int64_t> marks =
+        stage_ == Stage::kRows ? examples() : footprints_.marks_to_read(fresh);
+    request["marks"] = Value::List(marks.begin(), marks.end());
+    request["shows_rows"] = stage_ == Stage::kRows;
+    ask(kCountMarks, std::move(request), kCountTimeout, now, output);
+  }
+
+  /// A right write, and the first wrong one of each kind.
+  [[nodiscard]] std::vector<std::int64_t> examples() const {
+    std::map<Footprints::Defect, std::int64_t> first;
+    for (const Footprints::WrongWrite& wrong : footprints_.wrong()) {
+      if (wrong.is_violation) first.emplace(wrong.defect, wrong.number);
+    }
+    std::vector<std::int64_t> marks;
+    if (footprints_.right_example() > 0) marks.push_back(footprints_.right_example());
+    for (const auto& [defect, number] : first) marks.push_back(number);
+    return marks;
+  }
+
+  bool run_baseline(Now now, RunOutput& output) override {
+    if (stage_ != Stage::kBaseline) return true;
+    if (footprints_.count_open() > 0) return false;
+    if (footprints_.count_acknowledged() >= kSampleWrites) {
+      if (!wait_) wait_ = Wait{now.monotonic};
+      if (may_ask(now.monotonic)) count(now, output);
+    } else if (footprints_.last_number() - footprints_.count_acknowledged() < kSampleWrites) {
+      write(now, output);
+    } else {
+      give_up("commands-failed",
+              fmt::format("`write` succeeded only {} of {} times before any fault. Its errors are in "
+                          "history.jsonl. It must succeed for each new $MARK",
+                          footprints_.count_acknowledged(), footprints_.last_number()));
+    }
+    return false;
+  }
+
+  void healed() override {
+    if (stage_ == Stage::kLoad) wait_.reset();
+  }
+
+  void run_due(Now now, RunOutput& output) override {
+    if (stage_ == Stage::kDone || !is_set_up()) return;
+    if (stage_ == Stage::kLoad) {
+      if (progress_ != Progress::kOpen || footprints_.write(footprints_.newest()).began < at(healed_at_))
+        return;
+      if (fastest_count_ > kSlowCount && counting_time_ > kSlowCountsMax)
+        return settle(false, now.monotonic, output);
+      if (!wait_) wait_ = Wait{now.monotonic};
+      if (holds_load(now.monotonic) && now.monotonic > last_write_ + kHeldWriteGap) write(now, output);
+    }
+    if (writes_owed_ > 0) {
+      if (footprints_.count_open() > 0) return;
+      --writes_owed_;
+      return write(now, output);
+    }
+    if (may_ask(now.monotonic) && (stage_ == Stage::kLoad || footprints_.count_open() == 0))
+      count(now, output);
+  }
+
+  void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) override {
+    const Value& answer = reply.completion.value;
+    if (stage_ == Stage::kRows) {
+      const Value* rows = reply.completion.type == OpType::kOk ? answer.find("rows") : nullptr;
+      return finish(rows != nullptr ? *rows : Value(), now, output);
+    }
+    // What a count sees during a fault says nothing.
+    if (!wait_ || reply.request.sent < wait_->began || !is_quiet_since(reply.request.sent)) return;
+    const Duration taken = milliseconds(detail_number(answer, "database_ms"));
+    rest_until_ = now + std::max(kCountRest, stage_ == Stage::kFinal ? taken * 3 : Duration());
+    if (reply.completion.type != OpType::kOk || answer.find("places") == nullptr)
+      return take_failure(reply, now, output);
+    wait_->counted = reply.request.sent;
+    ++wait_->counts;
+    append(kMarkCount,
+           {{"began", at(reply.request.sent).ns()},
+            {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
+            {"places", *answer.find("places")}},
+           now, output);
+    if (stage_ == Stage::kBaseline) return learn(answer, now, output);
+    if (stage_ == Stage::kFinal) return conclude(now, output);
+    fastest_count_ = std::min(fastest_count_.value_or(taken), taken);
+    counting_time_ = counting_time_ + taken;
+    follow_backlog(now, output);
+  }
+
+  void take_failure(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
+    if (now < wait_->counted + plan_.expect_recovery || nodes_.starting_until(now)) return;
+    if (stage_ == Stage::kLoad) return settle(false, now, output);  // The final count decides.
+    give_up("marks-uncounted", fmt::format("the marks could not be counted {}: {}",
+                                           stage_ == Stage::kFinal ? "in the end" : "before any fault",
+                                           terminal_text(reply.completion.error, 1000)));
+    stage_ = Stage::kDone;
+  }
+
+  /// Whether the latest count began a whole `expect.recovery` after this number last fell.
+  bool has_stalled(std::int64_t number, MonotonicTime now) {
+    if (number < wait_->fewest || nodes_.starting_until(now)) wait_->progressed = now;
+    wait_->fewest = std::min(wait_->fewest, number);
+    return wait_->counted >= wait_->progressed + plan_.expect_recovery;
+  }
+
+  void learn(const Value& answer, MonotonicTime now, RunOutput& output) {
+    if (std::exchange(last_places_, *answer.find("places")) != last_places_) wait_->progressed = now;
+    const Footprints::Counts stated = counts_in(answer.find("stated"));
+    Footprints::Counts right = footprints_.common();
+    const auto agrees = [](const Footprints::Counts& wanted, const Footprints::Counts& seen) {
+      return std::ranges::includes(seen, wanted);
+    };
+    // Marks that differ, or none at all, may be those of a slow worker.
+    const bool is_plain = stated.empty() && !right.empty() && footprints_.uneven().size() == right.size();
+    const Duration still = is_plain ? kBaselineStill : std::max(kBaselineStill, plan_.expect_recovery / 2);
+    const bool is_still = wait_->counted >= wait_->progressed + still;
+    if (!is_still && (stated.empty() || !agrees(stated, right))) {
+      if (now < wait_->began + still + plan_.expect_recovery * 3) return;
+      return give_up("no-footprint",
+                     "the marks of the first writes never stood still. List the tables that keep "
+                     "changing under `ignore`, or state `footprint` in system.yaml");
+    }
+    bool is_possible = false;
+    for (std::int64_t n = 1; n <= footprints_.last_number(); ++n)
+      is_possible = is_possible || agrees(stated, footprints_.counts_of(n));
+    if (!stated.empty()) right = stated;
+    if (right.empty() || !is_possible) return give_up("no-footprint", why_no_footprint(stated));
+    Value::Map line{{"places", Value::Map(right.begin(), right.end())}};
+    if (!stated.empty()) line["stated"] = true;
+    if (answer.find("atomic") != nullptr) line["atomic"] = true;
+    append(kRightFootprint, std::move(line), now, output);
+    output.notes.push_back("footprint: each write leaves " + footprint_text(right));
+    stage_ = Stage::kLoad;
+    wait_.reset();
+  }
+
+  [[nodiscard]] std::string why_no_footprint(const Footprints::Counts& stated) const {
+    const std::string last = footprint_text(footprints_.counts_of(footprints_.newest()));
+    if (!stated.empty())
+      return fmt::format(
+          "`footprint` says {}, but no write left that before any fault. The last one left {}. "
+          "Correct it, or remove it",
+          footprint_text(stated), last);
+    if (!footprints_.uneven().empty())
+      return fmt::format(
+          "the first writes left different numbers of marks in each place. The last one left {}. "
+          "Make each write store its $MARK in the same way, and let `read` print all of them",
+          last);
+    return "no mark of the first writes was found anywhere. Make `write` store $MARK as text, and fail on a "
+           "redirect or an error page. If the data is not in PostgreSQL, MySQL, MariaDB or SQLite, add a "
+           "`read` "
+           "command that prints it";
+  }
+
+  void follow_backlog(MonotonicTime now, RunOutput& output) {
+    const std::int64_t pending = footprints_.count_pending(at(wait_->began));
+    // Two counts with writes between them show whether marks leave a place.
+    if (pending == 0 && wait_->counts >= 2) return settle(wait_->counts > 2, now, output);
+    if (has_stalled(pending, now)) progress_ = Progress::kStuck;
+  }
+
+  void conclude(MonotonicTime now, RunOutput& output) {
+    const std::int64_t unseen = footprints_.count_unseen(at(wait_->began));
+    const std::int64_t wrong =
+        std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
+    const bool is_late = has_stalled(unseen * (kMarksMax + 1) + wrong, now);
+    if (unseen > 0) {
+      rest_until_ = now;
+      if (!is_late) return;
+      tally_.blame("marks-uncounted", fmt::format("`read` did not get through {}", plural(unseen, "mark")));
+      stage_ = Stage::kDone;
+    } else if (wrong == 0) {
+      if (wait_->counted >= wait_->began + kFinalStill) finish({}, now, output);
+    } else if (!std::exchange(has_written_again_, true)) {
+      // These push the oldest marks out of a capped table, which shows it to be one.
+      writes_owed_ = kSampleWrites;
+      wait_->fewest = INT64_MAX;
+      output.notes.push_back(fmt::format("{} wrong. Waiting for work in the background, for at least {}",
+                                         wrong == 1 ? "1 write is" : plural(wrong, "write") + " are",
+                                         to_text(plan_.expect_recovery)));
+    } else if (is_late) {
+      const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
+      stage_ = std::ranges::any_of(nodes_.all(), is_excused) ? Stage::kDone : Stage::kRows;
+      if (stage_ == Stage::kDone)
+        tally_.blame("marks-uncounted",
+                     "some writes are wrong, but a fault may have removed a node for good");
+    }
+  }
+
+  void finish(Value rows, MonotonicTime now, RunOutput& output) {
+    append(kMarksSettled, rows.is_nil() ? Value::Map() : Value::Map{{"rows", std::move(rows)}}, now, output);
+    if (footprints_.checked().empty())
+      tally_.blame("no-footprint",
+                   "marks left every place while no fault was active, as they leave a queue or a page of the "
+                   "latest entries. Let `read` print all writes. If they must stay, state `footprint` in "
+                   "system.yaml");
+    stage_ = Stage::kDone;
+  }
+
+  Footprints footprints_;
+  Rng rng_{0};  ///< the workload draws nothing
+  Stage stage_ = Stage::kBaseline;
+  std::optional<Wait> wait_;  ///< of this stage, or since the system has served after the latest heal
+  Value last_places_;         ///< of the baseline's latest count
+  MonotonicTime last_write_;
+  std::int64_t writes_owed_ = 0;
+  bool has_written_again_ = false;
+  // Of the databases, between the faults.
+  std::optional<Duration> fastest_count_;
+  Duration counting_time_;
+};
+
+}  // namespace
+
+std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool,
+                                               Recorder& recorder) {
+  return std::make_unique<MarkCounts>(part, pool, recorder);
+}
+
+}  // namespace ordeal

@@ -1,0 +1,286 @@
+#include "controller/systems/commands/command_client.h"
+
+#include "checkers/detail_members.h"
+#include "checkers/formats/json_text.h"
+#include "common/byte_text.h"
+#include "common/user_text.h"
+#include "controller/run/command_terms.h"
+#include "controller/systems/commands/command_shell.h"
+#include "controller/systems/commands/databases.h"
+#include "controller/systems/http/http_client.h"
+#include "controller/systems/http/http_command.h"
+#include "os/clocks.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <netdb.h>
+#include <sys/socket.h>
+
+#include <cstring>
+
+namespace ordeal::commands {
+
+static void json_fields(JsonFields& json, CountRequest& request) {
+  json.field("last", request.last);
+  json.field("places", request.places);
+  json.field("all_tables", request.all_tables);
+  json.field("all_rows", request.all_rows);
+  json.field("marks", request.marks);
+  json.field("shows_rows", request.shows_rows);
+}
+
+namespace {
+
+constexpr Duration kReadTimeout = seconds(30);
+constexpr std::size_t kTestOutputBytesMax = 8000;
+/// The first `setup` ends this much before Ordeal's own wait, so that its message is the one that counts.
+constexpr Duration kBeforeStartLimit = milliseconds(800);
+
+Result<Settings> read_settings(const std::string& file) {
+  const Result<std::string> text = os::read_file(file);
+  const Result<Value> json = text.ok() ? parse_json(*text) : text.error();
+  if (!json.ok()) return json.error();
+  if (json->as_map() == nullptr) return invalid_argument("only a run starts this command");
+  return JsonFields::read<Settings>(*json->as_map());
+}
+
+Value::Map ok_with(Value value) {
+  return {{"type", "ok"}, {"value", std::move(value)}};
+}
+
+/// A command that fails may have done its work.
+Value::Map outcome_of(const std::string& error) {
+  return error.empty() ? Value::Map{{"type", Value("ok")}} : Value::Map{{"type", "info"}, {"error", error}};
+}
+
+/// Adds a write to a list of [first, last, count].
+void add_to_runs(Value::List& runs, std::int64_t number, std::int64_t count) {
+  Value::List* last = runs.empty() ? nullptr : runs.back().as_list();
+  if (last != nullptr && (*last)[1] == Value(number - 1) && (*last)[2] == Value(count)) {
+    (*last)[1] = number;
+  } else {
+    runs.emplace_back(Value::List{number, number, count});
+  }
+}
+
+std::string connect_to(const std::string& address, const std::string& port, Duration timeout) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.c_str(), port.c_str(), &hints, &found) != 0)
+    return "the option `port` is not a number";
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> peer(found, &::freeaddrinfo);
+  const os::Fd socket(::socket(peer->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const timeval limit{timeout.ms() / 1000, timeout.ms() % 1000 * 1000 + 1};
+  ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+  if (::connect(socket.get(), peer->ai_addr, peer->ai_addrlen) == 0) return {};
+  return errno == EINPROGRESS ? "timeout" : fmt::format("cannot connect: {}", std::strerror(errno));
+}
+
+class CommandClient {
+ public:
+  CommandClient(std::string file, Settings settings)
+      : file_(std::move(file)),
+        settings_(std::move(settings)),
+        databases_(DatabaseAccess(take_environment(), settings_.scratch)) {}
+
+  Value::Map answer(const Value& request) {
+    const std::string f = detail_text(request, "f");
+    const CommandShell shell(settings_, request);
+    const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
+    if (f == "setup") return set_up(request);
+    if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline).error());
+    if (f == kReach) return outcome_of(reach(request, deadline));
+    if (f == kSetUpAgain && shell.has("setup")) return outcome_of(shell.run("setup", "", deadline).error());
+    if (f == kCountMarks) return count(shell, request.find("value"), deadline);
+    if (f != kTestCommand) return {{"type", "fail"}, {"error", "unsupported"}};
+    const CommandResult test = shell.run(f, "", deadline);
+    const std::string& output = test.batch.errors;
+    return ok_with(Value::Map{
+        {"error", test.error()},
+        {"output", printable(output.substr(output.size() - std::min(output.size(), kTestOutputBytesMax)))}});
+  }
+
+ private:
+  /// As the HTTP check does if the system has a `path`, and otherwise by a connection alone.
+  [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) const {
+    if (!settings_.options.contains("path"))
+      return connect_to(CommandShell(settings_, request).address(), settings_.options.at("port"),
+                        deadline - os::monotonic_now());
+    std::vector<std::string> options = {"verify=no"};
+    for (const auto& [name, value] : settings_.options) options.push_back(fmt::format("{}={}", name, value));
+    Value get = request;
+    set_detail(get, "f", http_system::kGetNode);
+    return detail_text(http_system::Client(http_system::parse_settings(options, "")).answer(get), "error");
+  }
+
+  /// kInvalidArgument: trying again will not help.
+  [[nodiscard]] static Status try_command(const CommandShell& shell, const std::string& name,
+                                          MonotonicTime end) {
+    const CommandResult result =
+        shell.run(name, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
+    // A `read` may fail for a mark that does not exist.
+    if (result.ok() || (name == "read" && result.is_bounded && !result.batch.is_missing)) return {};
+    const std::string text = fmt::format("`{}` {}", name, result.error());
+    if (result.batch.is_missing)
+      return invalid_argument(text +
+                              ". Commands run on this machine, in a copy of the system's folder. Install "
+                              "the program, or correct its name");
+    if (!result.is_bounded && (name == "read" || os::monotonic_now() < end))
+      return invalid_argument(text + ". It must end by itself");
+    return Error{result.is_bounded ? ErrorCode::kUnavailable : ErrorCode::kIndeterminate, text};
+  }
+
+  [[nodiscard]] Status try_all(const Value& request, MonotonicTime end) {
+    const CommandShell shell(settings_, request);
+    if (Status status = shell.has("setup") ? try_command(shell, "setup", end) : Status(); !status.ok())
+      return status;
+    if (settings_.workload == kTestCommand) {
+      const std::string error = reach(request, std::min(end, os::monotonic_now() + seconds(5)));
+      if (error.empty()) return {};
+      return Error{ErrorCode::kUnavailable,
+                   "the entry does not answer at the options `port` and `path`: " + error};
+    }
+    if (Status status = try_command(shell, kWriteCommand, end); !status.ok()) return status;
+    if (Status status = shell.has("read") ? try_command(shell, "read", end) : Status(); !status.ok())
+      return status;
+    if (Status status = databases_.survey(settings_, end); !status.ok()) return status;
+    std::set<std::string> places = databases_.places();
+    if (shell.has("read")) places.emplace(kReadPlace);
+    for (const auto& [place, count] : settings_.footprint) {
+      if (!places.contains(place))
+        return invalid_argument(fmt::format("`footprint` has '{}', which is neither a table nor `read`{}",
+                                            terminal_text(place),
+                                            did_you_mean(place, {places.begin(), places.end()})));
+    }
+    return {};
+  }
+
+  /// Ordeal repeats this request until it succeeds.
+  Value::Map set_up(Value request) {
+    if (!setup_end_) setup_end_ = os::monotonic_now() + settings_.start_limit - kBeforeStartLimit;
+    // Some nodes may only redirect.
+    std::vector<std::string> nodes = detail_texts(request, "entries");
+    for (const auto& [variable, node] : settings_.addressed) {
+      if (request.find("entries") == nullptr) nodes.push_back(node);
+    }
+    if (!nodes.empty()) set_detail(request, "node", nodes[setups_++ % nodes.size()]);
+    const Status status = try_all(request, *setup_end_);
+    if (status.ok()) {
+      std::vector<std::string> notes = databases_.describe();
+      notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
+      return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}};
+    }
+    // The last try has little time, so what an earlier one said tells more.
+    if (status.error().code != ErrorCode::kIndeterminate || setup_error_.empty())
+      setup_error_ = status.error().message;
+    if (status.error().code == ErrorCode::kInvalidArgument)
+      return {{"type", "fail"}, {"error", setup_error_}, {"fatal", true}};
+    if (os::monotonic_now() + kBeforeStartLimit < *setup_end_)
+      return {{"type", "fail"}, {"error", setup_error_}};
+    return {{"type", "fail"},
+            {"error",
+             fmt::format("before any fault, {}. Correct the command. If the system needs more than {} to "
+                         "start, raise start_timeout in system.yaml",
+                         setup_error_, to_text(settings_.start_limit))},
+            {"fatal", true}};
+  }
+
+  [[nodiscard]] std::string mark_of(std::int64_t number) const {
+    return fmt::format("{}{:0{}}", settings_.mark_prefix, number, kMarkDigits);
+  }
+
+  /// Of what `read` prints. The mark 0 was never written, so it shows what the command says of a lost write:
+  /// a page that repeats the question, or an error.
+  [[nodiscard]] Result<Value::List> read_marks(const CommandShell& shell, const CountRequest& request,
+                                               MonotonicTime deadline) const {
+    const auto read = [&](std::int64_t number) {
+      return shell.run("read", mark_of(number), std::min(deadline, os::monotonic_now() + kReadTimeout));
+    };
+    const auto refusal = [&](const CommandResult& result, std::int64_t number) {
+      std::string text = result.error();
+      for (std::size_t at = 0; (at = text.find(mark_of(number))) != std::string::npos;)
+        text.erase(at, mark_of(0).size());
+      return text;
+    };
+    const auto occurrences = [&](const CommandResult& result, std::int64_t number) {
+      const std::string lower = ascii_lower(result.batch.output);
+      std::int64_t count = 0;
+      for (std::size_t at = 0; (at = lower.find(mark_of(number), at)) != std::string::npos; ++at) ++count;
+      return count;
+    };
+    const CommandResult absent = read(0);
+    if (!absent.is_bounded) return Error{ErrorCode::kUnavailable, "`read` " + absent.error()};
+    std::map<std::int64_t, std::int64_t> counts;
+    find_marks(absent.batch.output, settings_.mark_prefix, [&](std::int64_t number) { ++counts[number]; });
+    Value::List runs;
+    if (!counts.empty() && !shell.names_mark("read")) {
+      for (std::int64_t n = 1; n <= request.last; ++n) add_to_runs(runs, n, counts[n]);
+      return runs;
+    }
+    counts.clear();
+    bool has_succeeded = absent.ok();
+    const MonotonicTime enough = os::monotonic_now() + (deadline - os::monotonic_now()) / 4;
+    for (const std::int64_t number : request.marks) {
+      if (os::monotonic_now() > enough) break;
+      const CommandResult result = read(number);
+      if (!result.ok() && refusal(result, number) != refusal(absent, 0))
+        return Error{ErrorCode::kUnavailable, "`read` " + result.error()};
+      has_succeeded = has_succeeded || result.ok();
+      counts[number] = std::max<std::int64_t>(occurrences(result, number) - occurrences(absent, 0), 0);
+    }
+    if (!has_succeeded) return Error{ErrorCode::kUnavailable, "`read` " + absent.error()};
+    for (const auto& [number, count] : counts) add_to_runs(runs, number, count);
+    return runs;
+  }
+
+  Value::Map count(const CommandShell& shell, const Value* asked, MonotonicTime deadline) {
+    const Result<CountRequest> request = JsonFields::read<CountRequest>(
+        asked != nullptr && asked->as_map() != nullptr ? *asked->as_map() : Value::Map());
+    const Result<Settings> latest = read_settings(file_);
+    if (!latest.ok()) return outcome_of(latest.error().message);
+    const MonotonicTime began = os::monotonic_now();
+    Found found;
+    if (const Status counted = databases_.count(*latest, *request, deadline, found); !counted.ok())
+      return outcome_of(counted.error().message);
+    Value::Map answer{{"database_ms", (os::monotonic_now() - began).ms()}};
+    Value::Map places;
+    for (auto& [place, counts] : found.marks) {
+      Value::List runs;
+      for (std::int64_t n = 1; n <= request->last; ++n) add_to_runs(runs, n, counts[n]);
+      places[place] = std::move(runs);
+    }
+    const bool reads = request->all_tables || std::ranges::count(request->places, kReadPlace) > 0;
+    if (shell.has("read") && reads && !request->shows_rows) {
+      Result<Value::List> runs = read_marks(shell, *request, deadline);
+      if (!runs.ok()) return outcome_of(runs.error().message);
+      places[kReadPlace] = *std::move(runs);
+    }
+    answer["places"] = std::move(places);
+    answer["rows"] = JsonFields::value_of(found.rows);
+    answer["stated"] = JsonFields::value_of(settings_.footprint);
+    if (settings_.atomic) answer["atomic"] = true;
+    return ok_with(std::move(answer));
+  }
+
+  std::string file_;
+  Settings settings_;
+  Databases databases_;
+  std::optional<MonotonicTime> setup_end_;
+  std::size_t setups_ = 0;
+  std::string setup_error_;
+};
+
+}  // namespace
+
+Status run_client(const std::string& file) {
+  Result<Settings> settings = read_settings(file);
+  if (!settings.ok()) return settings.error();
+  CommandClient client(file, *std::move(settings));
+  return http_system::answer_requests([&](const Value& request) { return client.answer(request); });
+}
+
+}  // namespace ordeal::commands

@@ -1,0 +1,60 @@
+#pragma once
+// What the controller tells the client program of a system with `commands`. It is a JSON file in the run's
+// work folder, because it holds secrets, and changes when a container is replaced.
+
+#include "common/json_fields.h"
+
+namespace ordeal::commands {
+
+/// `ordeal command-client FILE`. Only a run starts it, so the help does not list it.
+inline constexpr const char* kClientCommand = "command-client";
+
+/// A replica of a component of the private copy.
+struct Container {
+  std::string component;
+  std::vector<std::string> exec;  ///< the words that run a command in it, with standard input
+
+  friend bool operator==(const Container&, const Container&) = default;
+};
+
+struct Settings {
+  std::string workload;
+  std::map<std::string, std::vector<std::string>> lines;  ///< as in SystemCommands, but filled in
+  std::map<std::string, std::int64_t> footprint;
+  std::vector<std::string> ignore;
+  bool atomic = false;
+
+  std::string folder;                            ///< in which the commands work
+  std::string scratch;                           ///< a folder for Ordeal's own files
+  std::string assertions;                        ///< the file that collects those of the commands
+  std::vector<std::string> secrets;              ///< NAME=VALUE
+  std::map<std::string, std::string> addressed;  ///< a variable, and the node whose address it has
+  std::map<std::string, std::string> options;    ///< those of the HTTP check that the system has
+  std::string mark_prefix;
+  Duration start_limit;  ///< for the first `setup` and the first answer
+  std::vector<Container> containers;
+};
+
+inline void json_fields(JsonFields& json, Container& container) {
+  json.field("component", container.component);
+  json.field("exec", container.exec);
+}
+
+inline void json_fields(JsonFields& json, Settings& settings) {
+  json.field("workload", settings.workload);
+  json.field("lines", settings.lines);
+  json.field("footprint", settings.footprint);
+  json.field("ignore", settings.ignore);
+  json.field("atomic", settings.atomic);
+  json.field("folder", settings.folder);
+  json.field("scratch", settings.scratch);
+  json.field("assertions", settings.assertions);
+  json.field("secrets", settings.secrets);
+  json.field("addressed", settings.addressed);
+  json.field("options", settings.options);
+  json.field("mark_prefix", settings.mark_prefix);
+  json.field("start_limit", settings.start_limit);
+  json.field("containers", settings.containers);
+}
+
+}  // namespace ordeal::commands

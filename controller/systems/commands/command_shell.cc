@@ -1,0 +1,117 @@
+#include "controller/systems/commands/command_shell.h"
+
+#include "checkers/detail_members.h"
+#include "common/quantity.h"
+#include "common/user_text.h"
+#include "controller/run/command_terms.h"
+#include "os/clocks.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cstdlib>
+
+namespace ordeal::commands {
+namespace {
+
+constexpr std::uint64_t kCommandBytesMax = std::uint64_t{64} << 20U;
+
+/// An SDK may empty its file when it starts, so each command has its own.
+void collect_assertions(const std::string& from, const std::filesystem::path& to) {
+  const Result<std::string> lines = os::read_file(from, kCommandBytesMax);
+  ::unlink(from.c_str());
+  if (!lines.ok() || lines->empty() || !os::make_folder(to.parent_path()).ok()) return;
+  const os::Fd file(::open(to.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+  // A command that was killed may have left half a line.
+  if (os::write_all(file.get(), std::string_view(*lines).substr(0, lines->rfind('\n') + 1)) != 0)
+    fmt::print(stderr, "cannot write {}\n", to.string());
+}
+
+}  // namespace
+
+std::vector<std::string> take_environment() {
+  std::vector<std::string> all;
+  for (char** entry = environ; *entry != nullptr; ++entry) all.emplace_back(*entry);
+  for (const std::string& entry : all) {
+    const std::string name = entry.substr(0, entry.find('='));
+    if (name != "PATH" && name != "HOME")
+      ::unsetenv(name.c_str());  // NOLINT(concurrency-mt-unsafe): one thread
+  }
+  return all;
+}
+
+void find_marks(std::string_view text, std::string_view prefix,
+                const std::function<void(std::int64_t)>& found) {
+  const std::string lower = ascii_lower(text);
+  for (std::size_t at = lower.find(prefix); at != std::string::npos; at = lower.find(prefix, at + 1)) {
+    if (const std::int64_t number =
+            mark_number(std::string_view(lower).substr(at + prefix.size(), kMarkDigits));
+        number > 0)
+      found(number);
+  }
+}
+
+std::string CommandResult::error() const {
+  std::string_view line = batch.errors;
+  line.remove_suffix(line.size() - (line.find_last_not_of(" \t\r\n") + 1));
+  line.remove_prefix(line.rfind('\n') + 1);
+  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+  if (ok() || line.empty() || !is_bounded) return batch.problem;
+  return fmt::format("{}: {}", batch.problem, terminal_text(line, 400));
+}
+
+bool CommandShell::names_mark(const std::string& name) const {
+  return std::ranges::any_of(settings_.lines.at(name), [](const std::string& word) {
+    return word.find("$MARK") != std::string::npos || word.find("${MARK") != std::string::npos;
+  });
+}
+
+std::string CommandShell::address_of(const std::string& node) const {
+  const Value* nodes = request_.find("nodes");
+  std::string address = nodes == nullptr ? "" : detail_text(*nodes, node);
+  return address.starts_with('[') ? address.substr(1, address.size() - 2) : address;
+}
+
+std::string CommandShell::address() const {
+  return address_of(detail_text(request_, "node"));
+}
+
+std::vector<std::string> CommandShell::variables() const {
+  std::vector<std::string> all = settings_.secrets;
+  for (const auto& [name, node] : settings_.addressed)
+    all.push_back(fmt::format("{}={}", name, address_of(node)));
+  const std::string own = address();
+  all.push_back("ADDRESS=" + own);
+  const auto port = settings_.options.find("port");
+  const auto https = settings_.options.find("https");
+  const Result<bool> secure = parse_boolean(https == settings_.options.end() ? "no" : https->second);
+  all.push_back(fmt::format("URL={}://{}{}", secure.ok() && *secure ? "https" : "http",
+                            own.find(':') == std::string::npos ? own : "[" + own + "]",
+                            port == settings_.options.end() ? "" : ":" + port->second));
+  return all;
+}
+
+CommandResult CommandShell::run(const std::string& name, std::string mark, MonotonicTime deadline) const {
+  // As long as a counted one, so that the system treats it alike.
+  if (mark.empty()) {
+    Rng rng(static_cast<std::uint64_t>(os::now().wall.ns()) * 31 + static_cast<std::uint64_t>(::getpid()));
+    mark = fmt::format("px{:012x}", rng.below(std::uint64_t{1} << 48U));
+  }
+  const std::string assertions = fmt::format("{}/assertions-{}.jsonl", settings_.scratch, ::getpid());
+  env::BatchProgram program{settings_.lines.at(name), settings_.folder, variables()};
+  program.environment.push_back("MARK=" + mark);
+  program.environment.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + assertions);
+  // Test runners report on standard output, which is dropped when a program fails.
+  if (name == kTestCommand)
+    program.command.insert(program.command.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});
+  CommandResult result{env::run_batch_program(program, "", kCommandBytesMax,
+                                              [deadline] { return os::monotonic_now() >= deadline; })};
+  result.is_bounded = result.ok() || result.batch.bad_exit_code || result.batch.is_missing;
+  collect_assertions(assertions, settings_.assertions);
+  return result;
+}
+
+}  // namespace ordeal::commands

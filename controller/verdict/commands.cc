@@ -1,0 +1,172 @@
+// The verdict on a system's `commands`: the footprint of each write, or the runs of its test.
+
+#include "checkers/detail_members.h"
+#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/stall_times.h"
+#include "common/user_text.h"
+#include "controller/report/wording.h"
+#include "controller/run/footprints.h"
+#include "controller/verdict/rounds.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace ordeal::verdict {
+namespace {
+
+struct DefectWords {
+  const char* code;
+  const char* state;
+};
+/// By Footprints::Defect.
+constexpr std::array kDefectWords = {DefectWords{"lost", "lost"}, DefectWords{"half-done", "half done"},
+                                     DefectWords{"duplicated", "doubled"}};
+
+const DefectWords& words_of(Footprints::Defect defect) {
+  return kDefectWords.at(static_cast<std::size_t>(defect));
+}
+
+Footprints follow_footprints(const HistoryTable& history) {
+  Footprints footprints;
+  for (std::size_t i = 0; i < history.size(); ++i) footprints.add(history.op(i), i);
+  return footprints;
+}
+
+Footprints::Counts checked_counts_of(const Footprints& footprints, std::int64_t number) {
+  Footprints::Counts counts = footprints.counts_of(number);
+  std::erase_if(counts,
+                [checked = footprints.checked()](const auto& each) { return !checked.contains(each.first); });
+  return counts;
+}
+
+void name_unchecked_places(const Footprints& footprints, FindingBuilder& builder) {
+  const auto leave = [&](const std::vector<std::string>& places, std::string_view cause) {
+    if (places.empty()) return;
+    builder.leave_unchecked("places",
+                            fmt::format("the marks in {}, because {}",
+                                        terminal_text(fmt::to_string(fmt::join(places, ", ")), 1000), cause));
+  };
+  std::vector<std::string> windows;
+  for (const auto& [place, count] : footprints.right()) {
+    if (!footprints.checked().contains(place)) windows.push_back(place);
+  }
+  leave(windows, "some left while no fault was active, as they leave a queue or a capped table");
+  leave(footprints.uneven(),
+        "the footprint lacks that place. If each write belongs there, state `footprint` in system.yaml");
+}
+
+/// For the report: what this write has left at each checked place.
+Value example_of(const Footprints& footprints, std::int64_t number, const char* state, const Value& settled) {
+  const Value* rows = settled.find("rows");
+  const Value* own = rows == nullptr ? nullptr : rows->find(std::to_string(number));
+  const Footprints::Counts counts = checked_counts_of(footprints, number);
+  return Value::Map{{"mark", footprints.write(number).mark},
+                    {"state", state},
+                    {"counts", Value::Map(counts.begin(), counts.end())},
+                    {"rows", own == nullptr ? Value() : *own}};
+}
+
+void accuse_write(const Footprints& footprints, const Footprints::WrongWrite& wrong,
+                  FindingBuilder& builder) {
+  const Footprints::Write& write = footprints.write(wrong.number);
+  const std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
+  Witness witness;
+  witness.stuck = {{write.invoke, write.complete, "it left " + left}};
+  builder.accuse(
+      words_of(wrong.defect).code, std::move(witness),
+      fmt::format("the write of {} {}, and left {}. Each write should leave {}", terminal_text(write.mark),
+                  write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
+                  footprint_text(footprints.checked())));
+}
+
+Finding judge_footprints(const HistoryTable& history) {
+  FindingBuilder builder(kFootprintsChecker);
+  const Footprints footprints = follow_footprints(history);
+  const std::vector<std::size_t> settled = nemesis_lines(history, kMarksSettled);
+  if (settled.empty() || footprints.checked().empty()) {
+    builder.give_up(settled.empty() ? "the history has no final count of the marks"
+                                    : "no place keeps the marks");
+    return std::move(builder).finish("");
+  }
+  const Value final_line = history.op(settled.back()).value;
+  Value::List examples;
+  if (const std::int64_t number = footprints.right_example(); number > 0)
+    examples.push_back(example_of(footprints, number, "right", final_line));
+  std::int64_t unfinished = 0;
+  for (const Footprints::WrongWrite& wrong : footprints.wrong()) {
+    const DefectWords& words = words_of(wrong.defect);
+    unfinished += wrong.is_violation ? 0 : 1;
+    if (!wrong.is_violation) continue;
+    if (builder.figure(words.code) == 0)
+      examples.push_back(example_of(footprints, wrong.number, words.state, final_line));
+    accuse_write(footprints, wrong, builder);
+  }
+  std::vector<std::string> totals;
+  for (const DefectWords& words : kDefectWords) {
+    if (const std::int64_t count = builder.figure(words.code); count > 0)
+      totals.push_back(fmt::format("{} {}", report::count_words(count), words.state));
+  }
+  name_unchecked_places(footprints, builder);
+  if (unfinished > 0)
+    builder.leave_unchecked("half-done", fmt::format("{} with an unknown outcome, which ended half done. To "
+                                                     "forbid that, add `atomic: true` to `commands`",
+                                                     plural(unfinished, "write")));
+  builder.count("acknowledged", footprints.count_acknowledged());
+  builder.count("unknown-half-done", unfinished);
+  if (!totals.empty()) builder.note("examples", std::move(examples));
+  const std::string acknowledged = report::count_words(footprints.count_acknowledged());
+  Finding finding = std::move(builder).finish(fmt::format(
+      "each of {} acknowledged writes left {}", acknowledged, footprint_text(footprints.checked())));
+  if (!totals.empty())
+    finding.why =
+        fmt::format("wrong writes: {}. {} were acknowledged", fmt::join(totals, ", "), acknowledged);
+  return finding;
+}
+
+Finding judge_tests(const Plan& plan, const HistoryTable& history) {
+  FindingBuilder builder(kTestChecker);
+  bool is_passing = false;
+  for (const std::size_t position : nemesis_lines(history, kTestRun)) {
+    const Op line = history.op(position);
+    const bool in_fault = line.value.find("in_fault") != nullptr;
+    builder.add(line.error.empty() ? "passed" : in_fault ? "failed-in-faults" : "failed", 1);
+    if (!in_fault) is_passing = line.error.empty();
+    if (line.value.find("overdue") == nullptr) continue;
+    Witness witness;
+    witness.stuck = {
+        {position, std::nullopt, fmt::format("the last run ended at {:.3f}s", line.time.seconds())}};
+    builder.accuse("test-not-recovered", std::move(witness),
+                   fmt::format("`test` passed before the first fault, but still failed more than {} after a "
+                               "heal: {}",
+                               to_text(plan.expect_recovery), terminal_text(line.error, 500)));
+  }
+  if (!is_passing) builder.give_up("`test` did not pass in the end");
+  const std::string why = fmt::format("`test` passed {}, and after each recovery. It failed {} during faults",
+                                      plural(builder.figure("passed"), "time"),
+                                      plural(builder.figure("failed-in-faults"), "time"));
+  return std::move(builder).finish(why);
+}
+
+}  // namespace
+
+void judge_commands(const Plan& plan, const HistoryTable& history, Decision& decision) {
+  if (!uses_commands(plan)) return;
+  decision.findings.push_back(counts_marks(plan) ? judge_footprints(history) : judge_tests(plan, history));
+}
+
+void explain_undecided_commands(Decision& decision) {
+  std::erase_if(decision.findings, [&](const Finding& finding) {
+    return (finding.checker == kFootprintsChecker || finding.checker == kTestChecker) &&
+           finding.verdict == Verdict::kUnknown && !decision.vacuous.empty();
+  });
+}
+
+std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history) {
+  std::vector<TimedAnomaly> all;
+  for (const Footprints::WrongWrite& wrong : follow_footprints(history).wrong()) {
+    if (wrong.is_violation) all.push_back({words_of(wrong.defect).code, wrong.from, wrong.to});
+  }
+  return all;
+}
+
+}  // namespace ordeal::verdict

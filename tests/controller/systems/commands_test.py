@@ -1,0 +1,139 @@
+"""A system with `commands`, on a small local server. The variable ORDEAL names the program."""
+import json
+import os
+import runpy
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+disagreements = runpy.run_path(Path(__file__).parents[2] / "support/check_again.py")["disagreements"]
+
+# POST stores a line. GET / lists all, GET /latest the last 20, and GET /WORD finds one. With the argument
+# `forgets`, a start empties the store. With `breaks`, GET /check fails from the second start on.
+SERVER = """
+import http.server, os, socketserver, sys
+restarted = os.path.exists("lines")
+log = open("lines", "w" if sys.argv[1] == "forgets" else "a", buffering=1)
+class Handler(http.server.BaseHTTPRequestHandler):
+    def reply(self, status, lines=()):
+        self.send_response(status)
+        self.end_headers()
+        self.wfile.write("".join(lines).encode())
+    def do_POST(self):
+        log.write(self.rfile.read(int(self.headers["Content-Length"])).decode() + "\\n")
+        self.reply(200)
+    def do_GET(self):
+        lines = open("lines").readlines()
+        if self.path == "/check":
+            return self.reply(500 if restarted and sys.argv[1] == "breaks" else 200)
+        found = {"/": lines, "/latest": lines[-20:]}.get(self.path, [x for x in lines if self.path[1:] in x])
+        self.reply(200 if found or self.path == "/" else 404, found)
+socketserver.TCPServer.allow_reuse_address = True
+socketserver.TCPServer(("", 8080), Handler).serve_forever()
+"""
+WRITE = 'curl -fsS "$URL" -d "$MARK"'
+READ = 'curl -fsS "$URL"'
+KILL = [{"at": "1s", "for": "300ms", "fault": "kill"}]
+
+
+class Commands(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.top = Path(folder.name)
+        (self.top / "toy").mkdir()
+        (self.top / "toy/server.py").write_text(SERVER)
+
+    def run_toy(self, expected, commands, *says, mode="keeps", events=KILL, **keys):
+        system = {"version": 1, "name": "toy", "nodes": 1, "options": {"port": 8080}, "commands": commands,
+                  "node": {"processes": {"web": ["/usr/bin/python3", "-S", "{{folder}}/server.py", mode]}},
+                  "plan": {"time_limit": "3s", "expect": {"recovery": "3s", "operations": 3},
+                           "faults": {"events": events}}, **keys}
+        (self.top / "toy/system.yaml").write_text(json.dumps(system))
+        done = subprocess.run([os.environ["ORDEAL"], "run", "--system", "toy", "--verbose"], cwd=self.top,
+                              env={**os.environ, "UNDECLARED": "1", "TOY_TOKEN": "quince-0815"}, text=True,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, expected, done.stdout)
+        for text in says:
+            self.assertIn(text, " ".join(done.stdout.split()))
+        self.assertEqual(disagreements(self.top / "store"), [], done.stdout)
+
+    def stored(self, name):
+        return (self.top / "store/latest" / name).read_text()
+
+
+class Short(Commands):
+    def test_commands_share_a_private_folder_and_get_only_declared_variables(self):
+        (self.top / "beside").touch()
+        commands = {"setup": 'test -e ../beside; test -z "$UNDECLARED"; echo "cookie-$TOY_TOKEN" > jar',
+                    "write": f'grep -q cookie-quince jar; test "$N1_ADDRESS" = "$ADDRESS"; {WRITE}',
+                    "read": READ, "footprint": {"read": 1}}
+        self.run_toy(0, commands, "acknowledged writes left 1 in the output of `read`",
+                     options={"port": 8080, "token": {"secret": True, "env": "TOY_TOKEN"}})
+        self.assertEqual(list(self.top.rglob("jar")), [])
+
+    def test_a_test_that_fails_after_a_heal_is_invalid(self):
+        self.run_toy(1, {"test": 'echo "<b>suite</b>"; curl -fsS "$URL/check"'}, "Failed test",
+                     "1 round: 1 failed", mode="breaks")
+        self.assertIn("&lt;b&gt;suite", self.stored("report.html"))
+
+    def test_a_missing_or_endless_command_is_refused(self):
+        self.run_toy(254, {"write": "no-such-program", "read": READ}, "no-such-program: not found")
+        self.run_toy(254, {"write": WRITE, "read": "yes"}, "`read` printed more than 64 MiB")
+
+    def test_wrong_keys_are_refused(self):
+        self.run_toy(254, {"write": WRITE}, "toy has no `read` command")
+        self.run_toy(254, {"read": READ}, "lacks `write` or `test`")
+        self.run_toy(254, {"write": WRITE, "raed": READ}, "Did you mean 'read'")
+        self.run_toy(254, {"write": WRITE, "read": READ}, "client does not apply", client=["true"])
+        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": 0}}, "from 1")
+
+
+class Long(Commands):
+    def test_lost_writes_are_found_by_a_read_of_all(self):
+        self.run_toy(1, {"write": WRITE, "read": READ}, "Lost write", "1 round: 1 failed", mode="forgets")
+
+    def test_a_read_of_one_mark_may_fail_for_a_lost_write(self):
+        commands = {"write": WRITE, "read": 'curl -fsS "$URL/$MARK"'}
+        self.run_toy(1, commands, "Lost write", mode="forgets")
+        self.run_toy(0, commands)
+
+    def test_a_read_may_repeat_the_mark_that_it_was_asked_for(self):
+        commands = {"write": WRITE, "read": 'echo "results for $MARK"; curl -sS "$URL/$MARK"'}
+        self.run_toy(1, commands, "Lost write", "should leave 1 in", mode="forgets")
+
+    def test_a_page_of_the_latest_writes_proves_nothing(self):
+        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place")
+
+    def test_a_write_that_stores_no_mark_is_vacuous(self):
+        self.run_toy(2, {"write": "true", "read": READ}, "verdict: vacuous", "no mark of the first writes")
+
+    def test_a_footprint_that_no_write_has_is_vacuous(self):
+        self.run_toy(2, {"write": WRITE, "read": READ, "footprint": {"read": 2}}, "`footprint` says 2 in")
+
+    def test_setup_runs_after_each_heal(self):
+        commands = {"setup": f"echo >> {self.top}/setups", "write": WRITE, "read": READ}
+        self.run_toy(0, commands)
+        self.assertEqual((self.top / "setups").read_text(), "\n" * 3)
+
+    def test_a_setup_that_cannot_be_repeated_is_vacuous(self):
+        self.run_toy(2, {"setup": "mkdir once", "write": WRITE, "read": READ}, "make it safe to repeat")
+
+    def test_a_write_that_hangs_or_fails_is_named(self):
+        self.run_toy(254, {"write": "sleep 999", "read": READ}, "`write` did not end in time",
+                     start_timeout="4s")
+        self.run_toy(254, {"write": 'curl -fsS "$URL/absent"', "read": READ}, "returned error: 404",
+                     start_timeout="4s")
+
+    def test_a_test_may_fail_during_a_fault(self):
+        events = [{"at": "500ms", "for": "1500ms", "fault": "kill"}]
+        self.run_toy(0, {"test": 'curl -fsS "$URL/check"'}, "after each recovery", events=events)
+        self.assertIn("failed during a fault", self.stored("report.html"))
+
+    def test_a_test_that_cannot_be_repeated_is_vacuous(self):
+        self.run_toy(2, {"test": "mkdir once"}, "verdict: vacuous", "not twice in a row", start_timeout="4s")
+
+
+if __name__ == "__main__":
+    unittest.main()
