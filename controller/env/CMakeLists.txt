@@ -1,5 +1,5 @@
 ordeal_library(env_core
-  HEADERS addresses.h application.h bad_access.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h replica_end.h
+  HEADERS addresses.h application.h bad_access.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h lost_supervisor.h replica_end.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h driver/run_queue.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h

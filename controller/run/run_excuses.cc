@@ -12,7 +12,8 @@ namespace ordeal {
 
 /// Kills that the plan asked for are told by their fault.
 void RunLoop::State::on(const NodeDeath& death) {
-  if (death.outside && faults.may_have_killed(death.node)) return;
+  const bool is_lost = death.outside && death.node == troubled;
+  if (death.outside && !is_lost && faults.may_have_killed(death.node)) return;
   const bool is_damaged = faults.has_damaged(death.node) || stopped_nodes.contains(death.node);
   if (!death.outside && is_damaged && !death.bad_access) return stop_at_damage(death);
   // A program that is refused memory may use the null pointer, but no error of a disk leads to that.
@@ -46,6 +47,12 @@ void RunLoop::State::on(const NodeDeath& death) {
   if (death.outside) tally.blame("killed-from-outside", what);
   if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
   output->notes.push_back(std::move(what));
+  // No later round could recover.
+  if (is_lost && random_rounds && !std::exchange(has_lost_node, true)) {
+    output->notes.push_back(
+        fmt::format("the run ends, because {} cannot be started again", node_name(death.node)));
+    hurried = true;
+  }
 }
 
 /// An orderly stop after an error takes its time. A node without requests cannot show that it has got over

@@ -17,6 +17,7 @@ namespace ordeal {
 namespace {
 
 constexpr Duration kFaultsGoneTimeout = seconds(45);  ///< above the time-out of one request
+constexpr Duration kLostNodeHealTimeout = seconds(3);
 /// So that not every final read meets an election. Who needs longer is asked by them: what is in the history
 /// counts.
 constexpr Duration kSettleTimeout = seconds(2);
@@ -176,6 +177,7 @@ bool RunLoop::State::is_ready() {
 }
 
 bool RunLoop::State::run_starting() {
+  if (has_lost_node) return begin_done(), true;
   if (is_ready()) {
     if (!examiner.run_baseline(now, *output)) return false;
     if (examiner.has_given_up()) return begin_done(), true;
@@ -232,7 +234,7 @@ MonotonicTime RunLoop::State::load_limit() const {
 
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
-  if (stopped_at_violation || stops_at_crash() || now.monotonic >= load_limit() ||
+  if (stopped_at_violation || stops_at_crash() || has_lost_node || now.monotonic >= load_limit() ||
       (random_rounds && !random_rounds->run_due(now, load_start, *output)) ||
       (!rounds.empty() && !rounds.run_due(now.monotonic, load_start, *output))) {
     begin_healing();
@@ -264,8 +266,10 @@ void RunLoop::State::begin_healing() {
 /// cluster serves again.
 bool RunLoop::State::run_healing() {
   faults.run_due(now.monotonic, cluster.view(), *output);
+  // The heal of a lost node never succeeds. Faults that are left end with their leases.
+  if (has_lost_node && now.monotonic > phase_start + kLostNodeHealTimeout) return begin_done(), true;
   if (!heal_asked) {
-    if (!faults.quiet() && now.monotonic < phase_start + kFaultsGoneTimeout) return false;
+    if (!faults.quiet() && !has_lost_node && now.monotonic < phase_start + kFaultsGoneTimeout) return false;
     heal_asked = true;
     faults.heal_all(now.monotonic, *output);
   }
@@ -404,6 +408,8 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
     state.note_stall(state.now.monotonic - state.wake_asked);
     const std::vector<NodeId> awaited = nodes_awaiting_restart(state.plan, state.faults, input);
     std::visit([&](const auto& told) { state.on(told); }, input);
+    const auto* trouble = std::get_if<Trouble>(&input);
+    state.troubled = trouble != nullptr ? trouble->node : kNoNode;
     for (const NodeId node : awaited) {
       if (state.faults.may_have_killed(node)) continue;
       state.examiner.nodes().restarted(node, state.now.monotonic);

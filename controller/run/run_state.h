@@ -122,6 +122,9 @@ struct RunLoop::State {
   bool hurried = false;  ///< interrupted twice, or stopped at a crash: no final reads
   bool stopped_at_violation = false;
   bool had_crash = false;
+  NodeId troubled = kNoNode;  ///< of the previous input, if that was Trouble
+  /// The environment failed at a node, which ended with it. Nobody can start that node again.
+  bool has_lost_node = false;
   std::set<NodeId> stopped_nodes;            ///< the history says so
   std::set<NodeId> broken_nodes;             ///< they exited of a fault whose heal starts them again
   std::map<NodeId, MonotonicTime> repaired;  ///< stopped nodes that never show life, and when they restarted

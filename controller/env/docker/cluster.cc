@@ -8,6 +8,7 @@
 #include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/docker/machine_files.h"
+#include "controller/env/lost_supervisor.h"
 #include "controller/env/replica_end.h"
 #include "nemesis/shim/find_library.h"
 #include "os/files.h"
@@ -259,9 +260,12 @@ Status DockerCluster::wait_until_started() {
 
 std::vector<Cluster::Death> DockerCluster::deaths() {
   std::vector<Death> found;
-  for (const auto& [member, part, exit_code] : take_ended())
-    found.push_back({member->site.self.node,
-                     fmt::format("{} ended with exit code {}; {}", part->name, exit_code, log_end(*part))});
+  for (const auto& [member, part, exit_code] : take_ended()) {
+    const NodeId node = member->site.self.node;
+    found.push_back(
+        {node, fmt::format("{} ended with exit code {}; {}", part->name, exit_code, log_end(*part))});
+    if (!part->agent) found.push_back(lost_supervisor(node));
+  }
   for (Member& member : members_) {
     const NodeId node = member.site.self.node;
     const Part& runner = member.parts.back();

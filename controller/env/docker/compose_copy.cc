@@ -11,6 +11,7 @@
 #include "controller/env/docker/own_container.h"
 #include "controller/env/docker/service_files.h"
 #include "controller/env/docker/service_image.h"
+#include "controller/env/lost_supervisor.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
 #include "os/clocks.h"
@@ -450,6 +451,8 @@ class ComposeCopy final : public Cluster {
         deaths_.push_back({member.site.self.node,
                            fmt::format("the {} container of {} ended with exit code {}; {}", part,
                                        member.name, end->exit_code, log_end(end->id, log_of(member, part)))});
+        if (end->id == member.container && !member.component->is_job)
+          deaths_.push_back(lost_supervisor(member.site.self.node));
       }
     }
     for (Member& member : members_) {

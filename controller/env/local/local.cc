@@ -3,6 +3,7 @@
 #include "common/text_parts.h"
 #include "controller/env/beside.h"
 #include "controller/env/fault_support.h"
+#include "controller/env/lost_supervisor.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/private_folders.h"
 #include "controller/env/replica_end.h"
@@ -326,6 +327,7 @@ std::vector<Cluster::Death> LocalCluster::deaths() {
       if (child.agent && how->starts_with(os::kEndedBySignal)) agent_killed = true;
       found.push_back(
           {node, fmt::format("{} ended with {}; {}", child.process.name(), *how, log_end(child.process))});
+      if (!child.agent && !member.site.self.client) found.push_back(lost_supervisor(node));
     }
     // Its guardian may have died with it. The next agent begins by undoing what the two have left.
     if (agent_killed && std::ranges::count(member.children, true, &Child::agent) < kAgentsMax) {

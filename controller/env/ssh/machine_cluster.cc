@@ -3,6 +3,7 @@
 #include "common/user_text.h"
 #include "controller/env/addresses.h"
 #include "controller/env/beside.h"
+#include "controller/env/lost_supervisor.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
 #include "controller/env/ssh/link_check.h"
@@ -304,6 +305,7 @@ class MachineCluster final : public Cluster {
       rejected_settings_ = true;
     deaths_.push_back({member.node, fmt::format("the {} on {} ended with {}; {}", program, member.host, how,
                                                 log_end(member, program))});
+    if (program == keeper::kNode && !is_stopping_) deaths_.push_back(lost_supervisor(member.node));
   }
 
   /// The supervisor's pid file is out of reach, but its log says the same.

@@ -154,6 +154,17 @@ def perform(op):
         self.finish(self.start_run(), 0, "they were disconnected after the load")
 
 
+class LostSupervisor(FolderTest):
+    def test_it_ends_the_rounds_and_accuses_nobody(self):
+        # The parent of the node's program is the replica, and that one's parent is the supervisor.
+        script = ("test -e started && kill -KILL $(cut -d ' ' -f 4 /proc/$PPID/stat); "
+                  "touch started; exec sleep infinity")
+        faults = {"random": {"kinds": ["kill"], "rounds": True, "duration": "200ms", "gap": "200ms"}}
+        self.describe(plan={"time_limit": "10m", "faults": faults}, node=node(script))
+        output = self.finish(self.start_run(), 2, "the run ends, because n1 cannot be started again")
+        self.assertLessEqual(output.count("not verified") + output.count("could not verify"), 4, output)
+
+
 class Defaults(FolderTest):
     def test_only_a_passive_role_keeps_the_load_away(self):
         for keys, role, is_kept_away in ({"passive_nodes": ["n2"]}, {}, False), ({}, {"passive": True}, True):
