@@ -1,6 +1,7 @@
 #include "controller/campaign/real_run.h"
 
 #include "checkers/driver/driver.h"
+#include "controller/campaign/assertion_log.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/log_lines.h"
@@ -255,6 +256,7 @@ class Campaign {
     if (!writer.ok()) return writer.error();
 
     round_logs_ = RoundLogs(folders_.logs(), info_.node_names);
+    if (system_kind(plan).has_folder) assertions_.emplace(folders_.logs(), secrets_).follow(Duration());
     const MonotonicTime start = os::monotonic_now();
     RunLoop loop(plan, options_.seed(), *std::move(workload), connection->make_client, start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
@@ -271,6 +273,7 @@ class Campaign {
     const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     round_logs_.count_lines();
+    if (assertions_) assertions_->follow(end_ - start);
     report::remove_live(run_.path());
     if (!calls_saved.ok()) return calls_saved;
     checkers_ = make_checkers(loop.workload(), plan);
@@ -316,6 +319,7 @@ class Campaign {
       const RunProgress progress = masked(unmasked, secrets_);
       observer_.progress(progress);
       round_logs_.note_sizes(os::monotonic_now() - start);
+      if (assertions_) assertions_->follow(os::monotonic_now() - start);
       recorder_->progress(progress, os::monotonic_now());
     };
     hooks.on_note = [&](const std::string& note) { observer_.note(NoteKind::kRun, note); };
@@ -356,6 +360,8 @@ class Campaign {
     input.summary = summary_;
     real_.own_findings.assign(input.findings.begin() + workload_checkers_, input.findings.end());
     input.findings.resize(workload_checkers_);
+    if (auto found = assertions_ ? verdict::judge_assertions(assertions_->seen()) : std::nullopt)
+      real_.own_findings.push_back(*std::move(found));
     input.real = real_;
     info_.components = components_of(options_.plan, summary_.application);
     info_.ended = os::now().wall;
@@ -395,6 +401,7 @@ class Campaign {
   verdict::RealEvidence real_;
   std::optional<Recorder> recorder_;
   RoundLogs round_logs_;
+  std::optional<AssertionLog> assertions_;
   env::RunReport driven_;
   RunSummary summary_;
   MonotonicTime end_;

@@ -1,6 +1,7 @@
 #include "controller/env/bad_access.h"
 
 #include "controller/env/replica_end.h"
+#include "node/supervisor/assertion.h"
 
 #include <csignal>
 #include <fstream>
@@ -14,6 +15,7 @@ bool last_panic_was_bad_access(const std::string& log) {
   bool has_signal = false;
   bool is_new_life = false;
   for (std::string line; std::getline(stream, line);) {
+    if (supervisor::is_assertion_record(line)) continue;
     is_new_life = is_new_life || is_supervisor_line(line);
     if (line.empty() || is_supervisor_line(line)) continue;
     if (is_new_life || line.starts_with("panic: ")) has_signal = false;

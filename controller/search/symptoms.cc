@@ -111,9 +111,9 @@ class SymptomFinder {
     const HistoryTable& history = result_.history;
     const report::Headline headline =
         report::make_headline(history, {finding}, result_.info.leaders, result_.info.nodes);
-    Symptom symptom{is_of_service(finding)      ? Kind::kOutage
-                    : finding.checker == "logs" ? Kind::kLogLine
-                                                : Kind::kAnswer,
+    Symptom symptom{is_of_service(finding)                                         ? Kind::kOutage
+                    : finding.checker == "logs" || finding.checker == "assertions" ? Kind::kLogLine
+                                                                                   : Kind::kAnswer,
                     headline.kind.empty() ? "violation" : headline.kind,
                     headline.text,
                     headline.time ? *headline.time - load_start_ : record_.load,

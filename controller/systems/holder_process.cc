@@ -3,6 +3,7 @@
 #include "controller/env/wire/line_channel.h"
 #include "controller/run/holder_link.h"
 #include "controller/run/parts.h"
+#include "node/supervisor/assertion.h"
 #include "os/clocks.h"
 #include "os/fd.h"
 
@@ -195,6 +196,8 @@ std::string print_holder_setup(const HolderSetup& setup) {
 }
 
 Status run_holder(int socket) {
+  // With it, the SDK for Python prints a line among the client program's answers.
+  ::unsetenv(supervisor::kAssertionVariable);  // NOLINT(concurrency-mt-unsafe): there is one thread
   struct stat status {};
   if (::fstat(socket, &status) != 0 || !S_ISSOCK(status.st_mode))
     return invalid_argument(

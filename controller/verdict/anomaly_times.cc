@@ -15,6 +15,7 @@
 #include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
+#include "controller/verdict/assertions.h"
 #include "controller/verdict/rounds.h"
 
 namespace ordeal::verdict {
@@ -185,6 +186,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
   std::vector<TimedAnomaly> all;
   if (finding.checker == "availability") time_outages(facts, all);
   if (finding.checker == kFootprintsChecker) all = time_wrong_writes(facts.history);
+  if (finding.checker == kAssertionsChecker) time_breaches(finding, all);
   const auto is_counted = [&](const std::string& code) {
     return std::ranges::any_of(all,
                                [&](const TimedAnomaly& each) { return each.exact && each.code == code; });

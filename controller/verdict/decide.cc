@@ -3,6 +3,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
+#include "controller/verdict/assertions.h"
 #include "controller/verdict/rounds.h"
 
 #include <algorithm>
@@ -116,6 +117,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   if (facts && evidence.stored && evidence.stored->record.ok() &&
       any_is(decision.findings, Verdict::kUnknown))
     decision.rounds = evidence.stored->record->rounds;
+  if (!decision.beyond_promise) name_round_of_breach(decision);
   return decision;
 }
 

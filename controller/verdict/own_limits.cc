@@ -1,5 +1,6 @@
 // Rule 4 of the verdict: Ordeal's own limits accuse nobody.
 
+#include "checkers/detail_members.h"
 #include "checkers/shown_at.h"
 #include "controller/report/fault_effects.h"
 #include "controller/report/wording.h"
@@ -26,7 +27,11 @@ void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& find
   // A stored run has these reasons already.
   std::erase_if(vacuous, [](const VacuousReason& reason) { return reason.code == "killed-after-grace"; });
   std::erase_if(findings, [&](const Finding& finding) {
-    if (finding.verdict != Verdict::kInvalid || std::ranges::any_of(finding.witnesses, is_earlier))
+    // A finding without a witness may have a time of its own.
+    const bool came_first = finding.details.find("time_ns") != nullptr &&
+                            Duration(detail_number(finding.details, "time_ns")) < forced->asked;
+    if (finding.verdict != Verdict::kInvalid || came_first ||
+        std::ranges::any_of(finding.witnesses, is_earlier))
       return false;
     vacuous.emplace_back(
         "killed-after-grace",

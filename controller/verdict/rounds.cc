@@ -213,6 +213,7 @@ class RoundTable {
                           entry.first_round, entry.last_round));
         continue;
       }
+      if (!anomaly.why.empty()) lower(round, RoundOutcome::kFailed, anomaly.why);
       lower(round, RoundOutcome::kFailed,
             fmt::format("{} ({})",
                         is_outage(entry.code) ? "the system did not recover within expect.recovery"

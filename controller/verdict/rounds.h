@@ -34,7 +34,8 @@ struct TimedAnomaly {
   Duration from;
   Duration to;
   bool of_data = true;
-  bool exact = true;  ///< false: it is only an example
+  bool exact = true;     ///< false: it is only an example
+  std::string why = {};  ///< for its round; empty: the code says enough
 };
 /// Whether the code says that the system did not recover.
 [[nodiscard]] bool is_outage(std::string_view code);

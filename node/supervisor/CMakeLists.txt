@@ -4,12 +4,18 @@ ordeal_library(supervisor
   SOURCES children.cc file_calls.cc pid_note.cc supervise.cc
   PRIVATE_DEPS ordeal::os_file_calls)
 
+# The controller reads these lines too. Each program brings its own Boost.JSON.
+ordeal_library(supervisor_assertion
+  HEADERS assertion.h
+  SOURCES assertion.cc
+  PRIVATE_DEPS Boost::headers)
+
 # A library of its own, because task.cc holds all of Boost.JSON, which other programs have as a shared one.
 ordeal_library(supervisor_task
-  HEADERS container.h orders.h run_task.h spawn.h task.h
-  SOURCES container.cc run_task.cc spawn.cc task.cc orders.cc
+  HEADERS assertion_relay.h container.h orders.h run_task.h spawn.h task.h
+  SOURCES assertion_relay.cc container.cc run_task.cc spawn.cc task.cc orders.cc
   DEPS ordeal::supervisor
-  PRIVATE_DEPS Boost::headers)
+  PRIVATE_DEPS Boost::headers ordeal::os_file_calls ordeal::supervisor_assertion)
 set_source_files_properties(task.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 ordeal_program(ordeal-supervisor SOURCES main.cc DEPS ordeal::supervisor_task ordeal::os_version)

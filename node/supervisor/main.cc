@@ -1,5 +1,6 @@
 // ordeal-supervisor: runs one node of any system. Static, so that it works in an image that has no shell.
 
+#include "node/supervisor/assertion_relay.h"
 #include "node/supervisor/container.h"
 #include "node/supervisor/orders.h"
 #include "node/supervisor/pid_note.h"
@@ -23,7 +24,8 @@ constexpr int kBadArguments = 254;
 constexpr const char* kUsage =
     "Usage: ordeal-supervisor --task FILE --pid-file FILE\nRun the processes that the task file lists. "
     "`ordeal run` writes that file.\nSIGUSR1 restarts processes that have exited. SIGTERM stops all of "
-    "them.\nWith only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n"
+    "them.\nWith --assertions FILE, append the programs' assertions to FILE and not to standard error.\n"
+    "With only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n"
     "With --container PID-FILE SETTING... -- COMMAND..., supervise the program of a container.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
@@ -43,6 +45,13 @@ void run(const std::string& file, const std::string& pid_file) {
   _exit(ordeal::supervisor::run_task(read.task, pid_file));
 }
 
+int supervise_program(ordeal::supervisor::Supervision supervision, const std::string& assertions) {
+  ordeal::supervisor::AssertionRelay relay(supervision.pid_file, assertions);
+  supervision.exits_when_asked = false;
+  supervision.follow_files = [&](bool has_ended) { return relay.follow(has_ended); };
+  return ordeal::supervisor::supervise(supervision);
+}
+
 int supervise_container(const std::string& pid_file, const std::vector<std::string>& words) {
   const ordeal::supervisor::ReadTask read = ordeal::supervisor::container_task(words);
   if (!read.problem.empty()) {
@@ -54,9 +63,8 @@ int supervise_container(const std::string& pid_file, const std::vector<std::stri
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "\n%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
   };
-  return ordeal::supervisor::supervise({pid_file,
-                                        [&] { _exit(ordeal::supervisor::run_task(read.task, pid_file)); },
-                                        log, /*exits_when_asked=*/false});
+  return supervise_program({pid_file, [&] { _exit(ordeal::supervisor::run_task(read.task, pid_file)); }, log},
+                           "");
 }
 
 }  // namespace
@@ -75,6 +83,7 @@ int main(int argc, char** argv) {
   }
   std::string task;
   std::string pid_file;
+  std::string assertions;
   for (int i = 1; i < argc; ++i) {
     const std::string word = argv[i];
     if (word == "--help" || word == "-h") {
@@ -85,7 +94,10 @@ int main(int argc, char** argv) {
       std::printf("ordeal-supervisor %s\n", ordeal::os::version_and_commit());
       return 0;
     }
-    std::string* into = word == "--task" ? &task : word == "--pid-file" ? &pid_file : nullptr;
+    std::string* into = word == "--task"         ? &task
+                        : word == "--pid-file"   ? &pid_file
+                        : word == "--assertions" ? &assertions
+                                                 : nullptr;
     if (into == nullptr || i + 1 == argc) {
       std::fprintf(stderr, "ordeal-supervisor: %s '%s'\n%s",
                    into == nullptr ? "unknown argument" : "a value is missing after", word.c_str(), kUsage);
@@ -100,6 +112,5 @@ int main(int argc, char** argv) {
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
   };
-  return ordeal::supervisor::supervise(
-      {pid_file, [&] { run(task, pid_file); }, log, /*exits_when_asked=*/false});
+  return supervise_program({pid_file, [&] { run(task, pid_file); }, log}, assertions);
 }

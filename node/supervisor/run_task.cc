@@ -1,5 +1,6 @@
 #include "node/supervisor/run_task.h"
 
+#include "node/supervisor/assertion_relay.h"
 #include "node/supervisor/children.h"
 #include "node/supervisor/file_calls.h"
 #include "node/supervisor/pid_note.h"
@@ -140,7 +141,9 @@ class Runner {
   }
 
   [[nodiscard]] Launch launch_of(const std::vector<std::string>& command, const std::string& log) const {
-    return {command, task_.environment, user_, task_.folder, log, /*leads_session=*/task_.is_container};
+    std::vector<std::string> environment = task_.environment;
+    environment.push_back(assertion_variable(pid_file_));
+    return {command, environment, user_, task_.folder, log, /*leads_session=*/task_.is_container};
   }
 
   /// The folder and the files, which are the user's.

@@ -30,10 +30,12 @@ class Supervisor {
     prctl(PR_SET_CHILD_SUBREAPER, 1);
     sigemptyset(&signals_);
     for (const int signal : {SIGCHLD, SIGUSR1, SIGTERM, SIGINT}) sigaddset(&signals_, signal);
+    if (supervision_.follow_files) sigaddset(&signals_, SIGIO);
     sigprocmask(SIG_BLOCK, &signals_, &signals_before_);
     start();
     while (!failed_) {
-      const int signal = next_signal();
+      const bool looks_again = supervision_.follow_files && supervision_.follow_files(false);
+      const int signal = next_signal(looks_again);
       if (stale_) write_note();
       if (signal == SIGCHLD) reap();
       if (signal == SIGUSR1) {
@@ -47,10 +49,10 @@ class Supervisor {
   }
 
  private:
-  /// 0: it is time to write the note again.
-  int next_signal() {
-    if (!stale_) return sigwaitinfo(&signals_, nullptr);
-    const timespec again{1, 0};
+  /// 0: it is time to write the note again, or to follow the files.
+  int next_signal(bool looks_again) {
+    if (!stale_ && !looks_again) return sigwaitinfo(&signals_, nullptr);
+    const timespec again = looks_again ? timespec{0, 100'000'000} : timespec{1, 0};
     return std::max(0, sigtimedwait(&signals_, nullptr, &again));
   }
 
@@ -91,6 +93,7 @@ class Supervisor {
   void note_end(int status) {
     // What it had started is now ours, and must be gone before anybody believes that the node is down.
     end_children();
+    if (supervision_.follow_files) supervision_.follow_files(true);
     const ProgramEnd end{.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
                          .exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
                          .finished = status == 0 && !supervision_.exits_when_asked};

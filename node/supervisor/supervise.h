@@ -15,6 +15,9 @@ struct Supervision {
   std::function<void(const std::string& line)> log;
   /// True: the replica exits with 0 only when it is asked to stop. False: it ends by SIGTERM then.
   bool exits_when_asked = true;
+  /// Optional. Called at SIGIO, and with `has_ended` before the end of a replica is noted. While it returns
+  /// true, it is also called ten times a second.
+  std::function<bool(bool has_ended)> follow_files = {};
 };
 
 /// Returns the exit code of this process. Requires: no other thread runs.

@@ -106,6 +106,7 @@ constexpr std::array kRows = {
     Row{"gap-too-long", {"outage", ""}},
     Row{"too-few-ok", {"too many failures", ""}},
     Row{"crashed", {"crash", ""}},
+    Row{"broken-assertion", {"broken assertion", ""}},
     Row{"forbidden-line", {"forbidden log line", ""}},
     // The simulator, which looks into the nodes.
     Row{"leader-completeness", {"lost write", "a leader is missing committed writes", true}},

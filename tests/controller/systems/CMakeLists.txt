@@ -9,6 +9,7 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   add_test(NAME systems_folders_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/folders_test.py)
   add_test(NAME systems_extending_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extending_test.py)
   add_test(NAME systems_rules_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
+  add_test(NAME systems_assertions_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/assertions_test.py)
   add_test(NAME systems_http_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py)
   add_test(NAME systems_commands_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Short)
   add_test(NAME systems_commands_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Long)
@@ -18,6 +19,6 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   add_test(NAME findings_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings.py --runs 1 --no-cures
                                       $<TARGET_FILE:ordeal> etcd-stale-read mariadb-lost-update)
   set_tests_properties(findings_test PROPERTIES LABELS integration TIMEOUT 600)
-  set_tests_properties(systems_folders_test systems_extending_test systems_rules_test systems_http_test PROPERTIES
+  set_tests_properties(systems_folders_test systems_extending_test systems_rules_test systems_assertions_test systems_http_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 COST 1000)
 endif()
