@@ -26,9 +26,9 @@ void worst_first(std::vector<Finding>& findings) {
 /// Whether a reason for a vacuous run voids only some of its faults, and says nothing against its answers.
 bool concerns_only_faults(const VacuousReason& reason) {
   return std::ranges::count(
-             std::array<std::string_view, 7>{"fault-unverified", "fault-missed", "too-few-faults",
+             std::array<std::string_view, 8>{"fault-unverified", "fault-missed", "too-few-faults",
                                              "fault-without-effect", "no-peer-traffic", "no-data-files",
-                                             "unsynced-writes-kept"},
+                                             "unsynced-writes-kept", "recovery-unseen"},
              reason.code) > 0;
 }
 
@@ -108,6 +108,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
     excuse_outages(*facts, decision);
     excuse_restarts(*facts, decision);
     explain_undecided_commands(decision);
+    if (evidence.real) blame_hidden_outages(*facts, decision);
   }
   decision.verdict = judge(decision.findings, decision.vacuous);
   // A run that shows what is wrong proves something, though it could not do all that its plan expects.

@@ -27,6 +27,11 @@ void judge_shares(const RoundFacts& facts, Decision& decision);
 /// An outage proves nothing without a baseline, or while Ordeal itself was stalled.
 void excuse_outages(const RoundFacts& facts, Decision& decision);
 
+// hidden_outages.cc
+/// An application's run is vacuous if a planned fault restarted a node during an outage that an earlier fault
+/// had left. The restart may have cured what would have lasted for good.
+void blame_hidden_outages(const RoundFacts& facts, Decision& decision);
+
 // anomaly_times.cc
 /// Something that went wrong at some time between `from` and `to`.
 struct TimedAnomaly {
