@@ -1,7 +1,9 @@
 """The example shop from its compose file. Run it in `with docker`. The variable ORDEAL names the program."""
 
+import inspect
 import json
 import os
+import re
 import shutil
 import subprocess
 import unittest
@@ -11,6 +13,8 @@ from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, w
 RUN_LABEL = "--filter=label=ordeal.run"
 RELEASED = ROOT / "tests/compatibility/0.4/f5a45a16"
 SERVE = "echo ok > /tmp/live; httpd -f -p 8080 -h /tmp"
+LIMITS = ("cpu.max memory.max memory.swap.max pids.max cpu/cpu.cfs_*_us pids/pids.max "
+          "memory/memory.limit_in_bytes memory/memory.memsw.limit_in_bytes")  # of cgroup v2 and v1
 
 
 class Compose(Shop):
@@ -70,7 +74,9 @@ class Long(LongShop, Compose):
         """Each service has a shell script as its command. The default one serves the entry's path."""
         for service in services.values():
             script = service.get("command", SERVE).replace("$", "$$")
-            service.update(image="shop.local/shop:1", command=["sh", "-c", script])
+            service["command"] = ["sh", "-c", script]
+            if "build" not in service:
+                service["image"] = "shop.local/shop:1"
         (self.folder / "compose.yaml").write_text(json.dumps({"services": services, **top}))
 
     def start_own_copy(self):
@@ -182,13 +188,11 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
         self.assertIn("not a folder in a bind mount", self.ordeal(254, *dry_run))
 
     def test_honoured_keys_are_as_with_compose(self):
-        limits = ("cpu.max memory.max memory.swap.max pids.max cpu/cpu.cfs_*_us pids/pids.max "
-                  "memory/memory.limit_in_bytes memory/memory.memsw.limit_in_bytes")  # of cgroup v2 and v1
         said = self.check_same_as_compose(
             "id; pwd; hostname; echo $WORD; ulimit -n; ls /app; stat -c %a /scratch; df /scratch /dev/shm; "
             "grep -E 'CapBnd|NoNewPrivs|Cpus_allowed_list' /proc/self/status; grep other /etc/hosts; "
             "cat /proc/sys/net/core/somaxconn; touch /data/x 2>&1 || true; "
-            f"cd /sys/fs/cgroup; cat {limits} 2>&1 || true",
+            f"cd /sys/fs/cgroup; cat {LIMITS} 2>&1 || true",
             {"user": "4321:77", "group_add": ["88"], "working_dir": "/usr", "hostname": "front",
              "environment": {"WORD": "quince"}, "ulimits": {"nofile": 777}, "shm_size": "9m",
              "cap_drop": ["ALL"], "cap_add": ["CHOWN"], "security_opt": ["no-new-privileges"],
@@ -200,6 +204,77 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
                          {"type": "tmpfs", "target": "/scratch", "tmpfs": {"mode": 0o715, "size": "2m"}}]},
             volumes={"blank": {}})
         self.assertIn("web runs without `dns`, `runtime`\n", said)
+
+    def test_settings_of_a_program_are_as_with_compose(self):
+        (self.folder / "words.env").write_text("FILE=pear\n")
+        (self.folder / "base.yaml").write_text("services: {base: {environment: {BASE: plum}}}")
+        self.check_same_as_compose(
+            "echo $ENTRY $FILE $BASE; cat /note /proc/sys/kernel/domainname; touch /fixed/x 2>&1 || true; "
+            "stat -c %F /made; timeout 1 cat || echo open; "
+            "orphan=$(sh -c 'true & echo $!; exec true'); sleep 1; "
+            f"test -e /proc/$orphan || echo reaped; cd /sys/fs/cgroup; cat {LIMITS} 2>&1 || true",
+            {"entrypoint": ["env", "ENTRY=fig"], "env_file": ["words.env"], "init": True, "stdin_open": True,
+             "extends": {"file": "base.yaml", "service": "base"}, "domainname": "shop.test",
+             "platform": "linux", "pull_policy": "never", "configs": [{"source": "note", "target": "/note"}],
+             "deploy": {"resources": {"limits": {"cpus": "0.7", "memory": "90m", "pids": 80}}},
+             "volumes": [{"type": "volume", "source": "fixed", "target": "/fixed", "read_only": True},
+                         {"type": "bind", "source": "./made", "target": "/made",
+                          "bind": {"create_host_path": True}}]},
+            volumes={"fixed": {}}, configs={"note": {"file": "words.env"}})
+
+    def test_names_replicas_and_restarts_are_as_with_compose(self):
+        count = "import socket, sys; print(len(socket.gethostbyname_ex(sys.argv[1])[2]))"
+        second_try = f"mkdir /tmp/tried && exit 3; {SERVE}"
+        check = {"test": "test -e /tmp/live", "interval": "1s", "timeout": "5s", "start_period": "60s"}
+        others = {"two": {"scale": 2, "expose": [8080]},
+                  "three": {"deploy": {"mode": "replicated", "replicas": 3}},
+                  "named": {"container_name": "given", "networks": {"default": {"aliases": ["other"]}},
+                            "healthcheck": {"disable": True}},
+                  "policy": {"command": second_try,
+                             "deploy": {"restart_policy": {"condition": "on-failure"}}},
+                  "again": {"command": second_try, "restart": "on-failure"},
+                  "slow": {"command": f"sleep 4; {SERVE}", "healthcheck": check}}
+        awaited = {name: {"condition": "service_started", "required": True} for name in others}
+        self.check_same_as_compose(
+            "for name in slow policy again; do wget -qO- $name:8080/live; done; "
+            f"for name in two three given other linked; do python3 -c '{count}' $name; done; "
+            "wget -T 2 -qO- off:8080/live 2> /dev/null || echo off",
+            {"links": ["named:linked"], "depends_on": {**awaited, "slow": {"condition": "service_healthy"}}},
+            {**others, "off": {"profiles": ["debug"]}})
+
+    def test_builds_are_as_with_compose(self):
+        stages = ("FROM shop.local/shop:1 AS one\nUSER 0\nARG WORD\nCOPY web.py /built\n"
+                  "RUN echo $WORD $(ls /sys/class/net) >> /built\nFROM one\nRUN rm /built\n")
+        (self.folder / "app/Other").write_text(stages)
+        self.check_same_as_compose(
+            "tail -n 2 /built; wget -qO- inline:8080/live; wget -qO- inline:8080/word",
+            {"build": {"context": "app", "dockerfile": "Other", "target": "one", "network": "none",
+                       "args": {"WORD": "quince"}},
+             "depends_on": {"inline": {"condition": "service_healthy"}}},
+            {"inline": {"healthcheck": {"test": "test -e /tmp/live", "interval": "1s", "start_period": "60s"},
+                        "build": {"dockerfile_inline": "FROM shop.local/shop:1\nRUN echo fig > /tmp/word"}}})
+
+    def test_stops_are_as_with_compose(self):
+        script = "trap 'echo asked; sleep 5; echo late; exit' USR1; while sleep 0.1; do :; done"
+        self.replace_services({"web": {}, "db": {"command": script, "stop_signal": "SIGUSR1",
+                                                 "stop_grace_period": "2s"}})
+        self.run_shop(0, NO_FAULTS.replace("4s", "8s")
+                      + "faults: {events: [{at: 1s, for: 1s, fault: shutdown, target: db}]}\n")
+        self.addCleanup(self.compose, "down", "--timeout=0")
+        self.compose("up", "--detach", "--wait")
+        self.compose("stop", "db")
+        for log in self.compose("logs", "db"), self.stored("nodes/node-db-1.log"):
+            self.assertEqual(re.findall("asked|late", log), ["asked"])
+
+    def test_each_honoured_key_is_compared(self):
+        table = (ROOT / "controller/systems/application/compose_keys.cc").read_text()
+        honoured = {word.split("=")[0] for row in re.findall(r'\{"[^"]*", "([^"]*)"\}', table)
+                    for word in row.split()}
+        tests = "".join(inspect.getsource(test) for name, test in vars(Long).items()
+                        if name.endswith("as_with_compose") or name == "replace_services")
+        # These need BuildKit and Docker 25, which Debian 12 lacks.
+        self.assertEqual({key for key in honoured if f'"{key}"' not in tests},
+                         {"additional_contexts", "start_interval"})
 
     def test_run_says_which_components_the_entry_reached(self):
         self.replace_services({"db": {}, "idle": {}, "web": {
@@ -213,6 +288,24 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
                 plan = RELEASED / "store" / name / "latest/plan.executed.yaml"
                 self.ordeal(1 if anomalies else 0, "run", "--plan", plan)
                 self.assertEqual(self.anomalies(), anomalies)
+
+    def test_broken_assertion_of_a_read_only_service_names_its_round(self):
+        line = json.dumps({"antithesis_assert": {
+            "assert_type": "always", "hit": True, "must_hit": True, "condition": False,
+            "message": "starts once"}})
+        self.replace_services({"web": {}, "db": {
+            "user": "4321", "read_only": True,
+            "command": f"mkdir /dev/shm/seen || echo '{line}' > $ANTITHESIS_SDK_LOCAL_OUTPUT; sleep 999"}})
+        said = self.run_shop(1, NO_FAULTS
+                             + "faults: {events: [{at: 1s, for: 1s, fault: kill, target: db}]}\n")
+        self.assertIn('db-1 broke "starts once" in round 1', " ".join(said.split()))
+
+    def test_restart_that_may_cure_an_outage_makes_the_run_vacuous(self):
+        self.replace_services({"web": {"command":
+            f"echo >> /tmp/starts; test $(wc -l < /tmp/starts) = 2 && exec sleep 999; {SERVE}"}})
+        kills = ", ".join(f"{{at: {at}s, for: 500ms, fault: kill, target: web}}" for at in (1, 6))
+        self.run_shop(2, NO_FAULTS.replace("4s", "9s") + f"faults: {{events: [{kills}]}}\n")
+        self.assertIn("recovery-unseen", self.stored("verdict.json"))
 
     def test_a_kill_empties_a_tmpfs(self):
         self.add_service("locker: {image: 'shop.local/shop:1', tmpfs: [/tmp], restart: always,\n"
