@@ -273,7 +273,7 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
         tests = "".join(inspect.getsource(test) for name, test in vars(Long).items()
                         if name.endswith("as_with_compose") or name == "replace_services")
         # These need BuildKit and Docker 25, which Debian 12 lacks.
-        self.assertEqual({key for key in honoured if f'"{key}"' not in tests},
+        self.assertEqual({key for key in honoured if not re.search(f'[":]{key}"', tests)},
                          {"additional_contexts", "start_interval"})
 
     def test_run_says_which_components_the_entry_reached(self):
@@ -301,8 +301,8 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
         self.assertIn('db-1 broke "starts once" in round 1', " ".join(said.split()))
 
     def test_restart_that_may_cure_an_outage_makes_the_run_vacuous(self):
-        self.replace_services({"web": {"command":
-            f"echo >> /tmp/starts; test $(wc -l < /tmp/starts) = 2 && exec sleep 999; {SERVE}"}})
+        script = f"echo >> /tmp/starts; test $(wc -l < /tmp/starts) = 2 && exec sleep 999; {SERVE}"
+        self.replace_services({"web": {"command": script}})
         kills = ", ".join(f"{{at: {at}s, for: 500ms, fault: kill, target: web}}" for at in (1, 6))
         self.run_shop(2, NO_FAULTS.replace("4s", "9s") + f"faults: {{events: [{kills}]}}\n")
         self.assertIn("recovery-unseen", self.stored("verdict.json"))

@@ -159,7 +159,8 @@ class LostSupervisor(FolderTest):
         # The parent of the node's program is the replica, and that one's parent is the supervisor.
         script = ("test -e started && kill -KILL $(cut -d ' ' -f 4 /proc/$PPID/stat); "
                   "touch started; exec sleep infinity")
-        faults = {"random": {"kinds": ["kill"], "rounds": True, "duration": "200ms", "gap": "200ms"}}
+        faults = {"random": {"kinds": ["kill"], "rounds": True, "duration": ["200ms", "300ms"],
+                             "gap": ["200ms", "300ms"]}}
         self.describe(plan={"time_limit": "10m", "faults": faults}, node=node(script))
         output = self.finish(self.start_run(), 2, "the run ends, because n1 cannot be started again")
         self.assertLessEqual(output.count("not verified") + output.count("could not verify"), 4, output)
