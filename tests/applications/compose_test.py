@@ -247,12 +247,9 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
                   "RUN echo $WORD $(ls /sys/class/net) >> /built\nFROM one\nRUN rm /built\n")
         (self.folder / "app/Other").write_text(stages)
         self.check_same_as_compose(
-            "tail -n 2 /built; wget -qO- inline:8080/live; wget -qO- inline:8080/word",
+            "tail -n 2 /built",
             {"build": {"context": "app", "dockerfile": "Other", "target": "one", "network": "none",
-                       "args": {"WORD": "quince"}},
-             "depends_on": {"inline": {"condition": "service_healthy"}}},
-            {"inline": {"healthcheck": {"test": "test -e /tmp/live", "interval": "1s", "start_period": "60s"},
-                        "build": {"dockerfile_inline": "FROM shop.local/shop:1\nRUN echo fig > /tmp/word"}}})
+                       "args": {"WORD": "quince"}}})
 
     def test_stops_are_as_with_compose(self):
         script = "trap 'echo asked; sleep 5; echo late; exit' USR1; while sleep 0.1; do :; done"
@@ -272,9 +269,9 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
                     for word in row.split()}
         tests = "".join(inspect.getsource(test) for name, test in vars(Long).items()
                         if name.endswith("as_with_compose") or name == "replace_services")
-        # These need BuildKit and Docker 25, which Debian 12 lacks.
+        # For these, Compose needs buildx or Docker 25, which Debian 12 lacks.
         self.assertEqual({key for key in honoured if not re.search(f'[":]{key}"', tests)},
-                         {"additional_contexts", "start_interval"})
+                         {"additional_contexts", "dockerfile_inline", "start_interval"})
 
     def test_run_says_which_components_the_entry_reached(self):
         self.replace_services({"db": {}, "idle": {}, "web": {
