@@ -69,7 +69,9 @@ void AssertionLog::take(std::string_view line, const std::string& node, Duration
     seen_.breaches.push_back({assertion.message, place, node, assertion.details, now,
                               /*is_unreachable=*/assertion.type != "always"});
   if (seen_.declared.size() == kAssertionsMax && !seen_.declared.contains(assertion.id)) return;
-  auto& declared = seen_.declared.try_emplace(assertion.id, assertion.message, place).first->second;
+  auto& declared =
+      seen_.declared.try_emplace(assertion.id, verdict::AssertionsSeen::Declared{assertion.message, place})
+          .first->second;
   declared.is_met = declared.is_met || assertion.is_reached() || !assertion.must_hit;
 }
 
