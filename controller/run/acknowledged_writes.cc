@@ -2,6 +2,7 @@
 
 #include "checkers/consistency/consistency.h"
 #include "checkers/micro_op.h"
+#include "controller/run/command_terms.h"
 
 #include <algorithm>
 #include <set>
@@ -36,6 +37,7 @@ std::vector<KeyAccess> key_accesses(const Op& op) {
 
 bool model_allows_loss(const Plan& plan, const Workload& workload) {
   if (plan.maelstrom) return false;
+  if (uses_commands(plan)) return false;
   if (plan.system.promises_other())
     return !workload.judges_each_key() || find_level_traits(plan.system.level);
   return workload.accepts_empty_keys();

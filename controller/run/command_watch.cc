@@ -41,9 +41,9 @@ void CommandWatch::settle(bool has_waited, MonotonicTime now, RunOutput& output)
 void CommandWatch::set_up(Now now, RunOutput& output) {
   if (!owes_setup_ || is_fault_active_ || now.monotonic < next_setup_ || std::exchange(is_setting_up_, true))
     return;
-  // A `setup` that hangs on a dead connection must not use up the system's time to recover.
-  const Duration timeout =
-      setup_length_ ? std::max(examiner_timeout(plan_), *setup_length_ * 4) : plan_.system.start_timeout;
+  // One that hangs on a dead connection must not use up the time to recover, but a slow one must get through.
+  const Duration first = std::max(examiner_timeout(plan_), setup_length_.value_or(Duration()) * 4);
+  const Duration timeout = setup_length_ ? first + (now.monotonic - healed_at_) : plan_.system.start_timeout;
   own_.send({make_op({}, kSetUpAgain, {}), next_entry(), Purpose::kProbe, timeout}, now, output);
 }
 

@@ -162,17 +162,21 @@ Footprints::Counts Footprints::common() const {
 
 /// A queue or a window drops its oldest marks first. A place that keeps those of the baseline is none, even
 /// if later ones leave it: that is what a cleanup does which mistakes a write for an orphan.
-bool Footprints::is_window(const Place& place, std::int64_t right) const {
+bool Footprints::may_be_window(const std::string& place) const {
   bool has_dropped_baseline = false;
-  for (std::int64_t i = 0; i < std::min(baseline_, std::ssize(place.cells)); ++i)
-    has_dropped_baseline =
-        has_dropped_baseline || (writes_[i].is_acknowledged && place.cells[i].count < right);
-  return !is_stated_ && has_dropped_baseline && std::ranges::any_of(place.cells, &Cell::left_without_fault);
+  for (std::int64_t n = 1; n <= baseline_; ++n) {
+    has_dropped_baseline = has_dropped_baseline || (write(n).is_acknowledged && cell(place, n).count &&
+                                                    cell(place, n).count < right_.at(place));
+  }
+  return has_dropped_baseline && !is_stated_;
 }
 
 Footprints::Counts Footprints::checked() const {
   Counts counts = right_;
-  std::erase_if(counts, [&](const auto& each) { return is_window(places_.at(each.first), each.second); });
+  std::erase_if(counts, [&](const auto& each) {
+    return may_be_window(each.first) &&
+           std::ranges::any_of(places_.at(each.first).cells, &Cell::left_without_fault);
+  });
   return counts;
 }
 

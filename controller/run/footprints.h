@@ -53,6 +53,8 @@ class Footprints {
   [[nodiscard]] const Counts& right() const { return right_; }
   /// `right` without the queues and windows.
   [[nodiscard]] Counts checked() const;
+  /// Whether it would be one if a mark left it while no fault is active. Requires: `right` has it.
+  [[nodiscard]] bool may_be_window(const std::string& place) const;
   /// The places beside `right` that hold marks.
   [[nodiscard]] std::vector<std::string> uneven() const;
 
@@ -85,7 +87,6 @@ class Footprints {
   void add_write(const Op& event, std::size_t position);
   void add_count(const Op& line);
   void date_cells(Place& place, std::int64_t right, Duration now);
-  [[nodiscard]] bool is_window(const Place& place, std::int64_t right) const;
   [[nodiscard]] const Cell& cell(const std::string& place, std::int64_t number) const;
   [[nodiscard]] std::optional<WrongWrite> judge(std::int64_t number, const Counts& checked) const;
 

@@ -2,6 +2,7 @@
 // that round have come through, and in the end for as long as the number of wrong writes falls.
 
 #include "checkers/detail_members.h"
+#include "common/duration.h"
 #include "common/user_text.h"
 #include "controller/run/command_watch.h"
 #include "controller/run/footprints.h"
@@ -12,6 +13,7 @@ namespace ordeal {
 namespace {
 
 constexpr std::int64_t kSampleWrites = 8;
+constexpr std::int64_t kBatchMax = 128;
 constexpr Duration kCountTimeout = seconds(120);
 constexpr Duration kCountRest = milliseconds(500);
 constexpr Duration kBaselineStill = seconds(5);
@@ -244,6 +246,7 @@ class MarkCounts final : public CommandWatch {
     const std::int64_t wrong =
         std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
     const bool is_late = has_stalled(unseen * (kMarksMax + 1) + wrong, now);
+    const auto may_be_window = [&](const auto& place) { return footprints_.may_be_window(place.first); };
     if (unseen > 0) {
       rest_until_ = now;
       if (!is_late) return;
@@ -251,13 +254,14 @@ class MarkCounts final : public CommandWatch {
       stage_ = Stage::kDone;
     } else if (wrong == 0) {
       if (wait_->counted >= wait_->began + kFinalStill) finish({}, now, output);
-    } else if (!std::exchange(has_written_again_, true)) {
-      // These push the oldest marks out of a capped table, which shows it to be one.
-      writes_owed_ = kSampleWrites;
+    } else if (next_batch_ <= kBatchMax && std::ranges::any_of(footprints_.checked(), may_be_window)) {
+      // These push the oldest rows out of a capped table, which shows it to be one. Those may be of probes.
+      writes_owed_ = std::exchange(next_batch_, next_batch_ * 2);
       wait_->fewest = INT64_MAX;
+    } else if (!std::exchange(has_told_wait_, true)) {
       output.notes.push_back(fmt::format("{} wrong. Waiting for work in the background, for at least {}",
                                          wrong == 1 ? "1 write is" : plural(wrong, "write") + " are",
-                                         to_text(plan_.expect_recovery)));
+                                         print_duration(plan_.expect_recovery)));
     } else if (is_late) {
       const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
       stage_ = std::ranges::any_of(nodes_.all(), is_excused) ? Stage::kDone : Stage::kRows;
@@ -284,7 +288,8 @@ class MarkCounts final : public CommandWatch {
   Value last_places_;         ///< of the baseline's latest count
   MonotonicTime last_write_;
   std::int64_t writes_owed_ = 0;
-  bool has_written_again_ = false;
+  std::int64_t next_batch_ = kSampleWrites;
+  bool has_told_wait_ = false;
   // Of the databases, between the faults.
   std::optional<Duration> fastest_count_;
   Duration counting_time_;

@@ -3,6 +3,7 @@
 #include "common/check.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 
@@ -443,7 +444,9 @@ std::optional<VacuousReason> Recovery::other_cause(const Goal& goal, const Doubt
                     to_text(plan_.client.operation_timeout)));
   }
   if (own_workload_ && !goal.kind.empty())
-    return reason("probes-failed", "If that is a normal result, answer fail with the error mismatch");
+    return reason("probes-failed", uses_commands(plan_)
+                                       ? "See the logs of the nodes"
+                                       : "If that is a normal result, answer fail with the error mismatch");
   if (!goal.as_many_as.empty() && plan_.expect_every_node == false)
     return reason("probes-failed", "The plan allows that with expect.every_node: false");
   if (std::ranges::any_of(nodes_.all(), [](const auto& each) { return each.second.has_stopped(); }))

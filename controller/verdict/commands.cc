@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/stall_times.h"
+#include "common/duration.h"
 #include "common/user_text.h"
 #include "controller/report/wording.h"
 #include "controller/run/footprints.h"
@@ -138,7 +139,7 @@ Finding judge_tests(const Plan& plan, const HistoryTable& history) {
     builder.accuse("test-not-recovered", std::move(witness),
                    fmt::format("`test` passed before the first fault, but still failed more than {} after a "
                                "heal: {}",
-                               to_text(plan.expect_recovery), terminal_text(line.error, 500)));
+                               print_duration(plan.expect_recovery), terminal_text(line.error, 500)));
   }
   if (!is_passing) builder.give_up("`test` did not pass in the end");
   const std::string why = fmt::format("`test` passed {}, and after each recovery. It failed {} during faults",

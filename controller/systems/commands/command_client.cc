@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
+#include "common/duration.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
 #include "controller/systems/commands/command_shell.h"
@@ -131,7 +132,7 @@ class CommandClient {
                               "the program, or correct its name");
     if (!result.is_bounded && (name == "read" || os::monotonic_now() < end))
       return invalid_argument(text + ". It must end by itself");
-    return Error{result.is_bounded ? ErrorCode::kUnavailable : ErrorCode::kIndeterminate, text};
+    return Error{ErrorCode::kUnavailable, text};
   }
 
   [[nodiscard]] Status try_all(const Value& request, MonotonicTime end) {
@@ -175,17 +176,15 @@ class CommandClient {
       return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}};
     }
     // The last try has little time, so what an earlier one said tells more.
-    if (status.error().code != ErrorCode::kIndeterminate || setup_error_.empty())
-      setup_error_ = status.error().message;
+    if (os::monotonic_now() < *setup_end_ || setup_error_.empty()) setup_error_ = status.error().message;
     if (status.error().code == ErrorCode::kInvalidArgument)
       return {{"type", "fail"}, {"error", setup_error_}, {"fatal", true}};
     if (os::monotonic_now() + kBeforeStartLimit < *setup_end_)
       return {{"type", "fail"}, {"error", setup_error_}};
     return {{"type", "fail"},
-            {"error",
-             fmt::format("before any fault, {}. Correct the command. If the system needs more than {} to "
-                         "start, raise start_timeout in system.yaml",
-                         setup_error_, to_text(settings_.start_limit))},
+            {"error", fmt::format("before any fault, {}. If the system only needs more than {} to start, "
+                                  "raise start_timeout in system.yaml",
+                                  setup_error_, print_duration(settings_.start_limit))},
             {"fatal", true}};
   }
 

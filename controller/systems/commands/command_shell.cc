@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include <cstdlib>
+#include <fstream>
 
 namespace ordeal::commands {
 namespace {
@@ -28,6 +29,27 @@ void collect_assertions(const std::string& from, const std::filesystem::path& to
   // A command that was killed may have left half a line.
   if (os::write_all(file.get(), std::string_view(*lines).substr(0, lines->rfind('\n') + 1)) != 0)
     fmt::print(stderr, "cannot write {}\n", to.string());
+}
+
+/// The small files at the top of a folder, where a login keeps its cookies or its token.
+std::map<std::filesystem::path, std::string> small_files(const std::string& folder) {
+  constexpr std::uint64_t kSmallFileBytes = 65536;
+  std::map<std::filesystem::path, std::string> files;
+  std::error_code ignored;  // Ignored: such a file is not restored.
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
+    if (!std::filesystem::is_regular_file(entry.symlink_status(ignored))) continue;
+    if (Result<std::string> text = os::read_file(entry, kSmallFileBytes); text.ok())
+      files[entry] = *std::move(text);
+  }
+  return files;
+}
+
+/// `login > token` empties the file also when it fails. The outage that follows would be Ordeal's doing.
+void restore(const std::map<std::filesystem::path, std::string>& files) {
+  for (const auto& [path, text] : files) {
+    const Result<std::string> now = os::read_file(path, text.size());
+    if (!now.ok() || *now != text) std::ofstream(path, std::ios::binary) << text;
+  }
 }
 
 }  // namespace
@@ -107,9 +129,12 @@ CommandResult CommandShell::run(const std::string& name, std::string mark, Monot
   // Test runners report on standard output, which is dropped when a program fails.
   if (name == kTestCommand)
     program.command.insert(program.command.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});
+  const auto before =
+      name == "setup" ? small_files(settings_.folder) : std::map<std::filesystem::path, std::string>();
   CommandResult result{env::run_batch_program(program, "", kCommandBytesMax,
                                               [deadline] { return os::monotonic_now() >= deadline; })};
   result.is_bounded = result.ok() || result.batch.bad_exit_code || result.batch.is_missing;
+  if (!result.ok()) restore(before);
   collect_assertions(assertions, settings_.assertions);
   return result;
 }

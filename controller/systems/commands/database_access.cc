@@ -80,10 +80,11 @@ exec "$client" --user="${user:-root}" --host="$host" --default-character-set=utf
 /// fail.
 constexpr std::string_view kCopyScript = R"sh(
 set -- "$1" "$1-wal" "$1-journal"
-before=$(cat "$@" 2> /dev/null | cksum) && [ -r "$1" ] || exit 1
+sum=$(command -v cksum || echo md5sum)
+before=$(cat "$@" 2> /dev/null | "$sum") && [ -r "$1" ] || exit 1
 for file; do [ -f "$file" ] && wc -c < "$file" || echo 0; done
 cat "$@" 2> /dev/null
-[ "$(cat "$@" 2> /dev/null | cksum)" = "$before" ] || { echo 'the file changed while it was copied' >&2; exit 1; })sh";
+[ "$(cat "$@" 2> /dev/null | "$sum")" = "$before" ] || { echo 'the file changed while it was copied' >&2; exit 1; })sh";
 
 /// Compiling a query takes longer than these run.
 constexpr std::string_view kPostgresSettings =

@@ -106,6 +106,11 @@ class Long(Commands):
     def test_a_page_of_the_latest_writes_proves_nothing(self):
         self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place")
 
+    def test_such_a_page_is_not_accused_if_it_fills_up_only_during_a_fault(self):
+        events = [{"at": "0s", "for": "2500ms", "fault": "cpu"}]
+        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place",
+                     events=events)
+
     def test_a_write_that_stores_no_mark_is_vacuous(self):
         self.run_toy(2, {"write": "true", "read": READ}, "verdict: vacuous", "no mark of the first writes")
 
@@ -116,6 +121,11 @@ class Long(Commands):
         commands = {"setup": f"echo >> {self.top}/setups", "write": WRITE, "read": READ}
         self.run_toy(0, commands)
         self.assertEqual((self.top / "setups").read_text(), "\n" * 3)
+
+    def test_a_setup_that_fails_after_a_heal_keeps_the_old_login(self):
+        setup = f"echo >> {self.top}/setups; test $(wc -l < {self.top}/setups) -le 2 > token; echo a > token"
+        self.run_toy(0, {"setup": setup, "write": f"test -s token; {WRITE}", "read": READ},
+                     "`setup`, which kept failing")
 
     def test_a_setup_that_cannot_be_repeated_is_vacuous(self):
         self.run_toy(2, {"setup": "mkdir once", "write": WRITE, "read": READ}, "make it safe to repeat")
