@@ -4,6 +4,7 @@
 #include "common/quantity.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
+#include "node/supervisor/assertion.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
@@ -19,16 +20,20 @@ namespace ordeal::commands {
 namespace {
 
 constexpr std::uint64_t kCommandBytesMax = std::uint64_t{64} << 20U;
+constexpr std::uint64_t kAssertionBytesMax = std::uint64_t{8} << 20U;
 
 /// An SDK may empty its file when it starts, so each command has its own.
 void collect_assertions(const std::string& from, const std::filesystem::path& to) {
-  const Result<std::string> lines = os::read_file(from, kCommandBytesMax);
+  const Result<std::string> read = os::read_file(from, kAssertionBytesMax);
   ::unlink(from.c_str());
-  if (!lines.ok() || lines->empty() || !os::make_folder(to.parent_path()).ok()) return;
+  if (read.ok() ? read->empty() : read.error().code == ErrorCode::kNotFound) return;
+  std::string lines = read.ok() ? *read
+                                : fmt::format("{}a command wrote more than {} MiB of them",
+                                              supervisor::kUnreadRecord, kAssertionBytesMax >> 20U);
+  if (!lines.ends_with('\n')) lines += '\n';
+  static_cast<void>(os::make_folder(to.parent_path()).ok());  // Ignored: the write then fails.
   const os::Fd file(::open(to.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-  // A command that was killed may have left half a line.
-  if (os::write_all(file.get(), std::string_view(*lines).substr(0, lines->rfind('\n') + 1)) != 0)
-    fmt::print(stderr, "cannot write {}\n", to.string());
+  if (os::write_all(file.get(), lines) != 0) fmt::print(stderr, "cannot write {}\n", to.string());
 }
 
 /// The small files at the top of a folder, where a login keeps its cookies or its token.

@@ -136,6 +136,12 @@ class Long(Commands):
         self.run_toy(254, {"write": 'curl -fsS "$URL/absent"', "read": READ}, "returned error: 404",
                      start_timeout="4s")
 
+    def test_an_assertion_of_a_command_counts(self):
+        broken = {"antithesis_assert": {"id": "paid", "message": "paid", "assert_type": "always", "hit": True,
+                                        "must_hit": True, "condition": False, "display_type": "Always"}}
+        (self.top / "toy/broken").write_text(json.dumps(broken))
+        self.run_toy(1, {"test": 'cat broken > "$ANTITHESIS_SDK_LOCAL_OUTPUT"'}, '"paid"')
+
     def test_a_test_may_fail_during_a_fault(self):
         events = [{"at": "500ms", "for": "1500ms", "fault": "kill"}]
         self.run_toy(0, {"test": 'curl -fsS "$URL/check"'}, "after each recovery", events=events)
