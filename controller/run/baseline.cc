@@ -4,6 +4,7 @@
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 
 namespace ordeal {
 namespace {
@@ -25,6 +26,8 @@ bool Baseline::needs_requests() {
                            "requests would disturb this workload");
     return false;
   }
+  // The writes that show the footprint are enough, and more would only keep a slow worker busy.
+  if (counts_marks(plan_)) return false;
   // Rounds wait for the load.
   if (count_rounds(plan_) > 0 || (random && random->in_rounds)) return false;
   Duration first = !plan_.standing_faults.empty() ? Duration() : random ? random->gap_min : plan_.time_limit;

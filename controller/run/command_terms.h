@@ -24,6 +24,7 @@ inline constexpr const char* kReach = "reach";
 inline constexpr std::string_view kMarkCount = "mark-count";
 inline constexpr std::string_view kRightFootprint = "footprint";
 inline constexpr std::string_view kMarksSettled = "marks-settled";
+inline constexpr std::string_view kWorkStalled = "work-stalled";
 inline constexpr std::string_view kTestRun = "test-run";
 
 /// The place that stands for the output of `read`.

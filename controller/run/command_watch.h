@@ -12,8 +12,8 @@ namespace ordeal {
 
 class CommandWatch : protected ExaminerPart {
  public:
-  /// Since the latest heal. kStuck: the wait was in vain, but that accuses nobody yet.
-  enum class Progress : std::uint8_t { kOpen, kSettled, kStuck, kFailed };
+  /// Since the latest heal.
+  enum class Progress : std::uint8_t { kOpen, kSettled, kFailed };
 
   /// All references must outlive this.
   CommandWatch(const ExaminerPart& part, ClientPool& pool, Recorder& recorder);

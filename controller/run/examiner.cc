@@ -270,12 +270,8 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
                                                                    : RoundRecovery::kOpen;
   }
   using Progress = CommandWatch::Progress;
-  if (const Progress progress = commands_ ? commands_->progress() : Progress::kSettled;
-      progress != Progress::kSettled) {
-    return progress == Progress::kOpen    ? RoundRecovery::kOpen
-           : progress == Progress::kStuck ? RoundRecovery::kUnproven
-                                          : RoundRecovery::kFailed;
-  }
+  if (commands_ && commands_->progress() != Progress::kSettled)
+    return commands_->progress() == Progress::kOpen ? RoundRecovery::kOpen : RoundRecovery::kFailed;
   // A heal may cause an outage of its own a moment later, as when a node that rejoins forces an election.
   constexpr Duration kSecondLookAfter = seconds(1);
   first_well_ = first_well_.value_or(at);

@@ -245,13 +245,23 @@ std::vector<Footprints::WrongWrite> Footprints::wrong() const {
   return all;
 }
 
+bool Footprints::is_right(std::int64_t number, const Counts& checked) const {
+  return std::ranges::all_of(checked,
+                             [&](const auto& each) { return cell(each.first, number).count == each.second; });
+}
+
+std::int64_t Footprints::count_right() const {
+  const Counts counts = checked();
+  std::int64_t right = 0;
+  for (std::int64_t n = 1; n <= last_number(); ++n) right += is_right(n, counts) ? 1 : 0;
+  return right;
+}
+
 std::int64_t Footprints::right_example() const {
   const Counts counts = checked();
-  for (std::int64_t n = newest_; n > 0; --n) {
-    const auto is_right = [&](const auto& each) { return cell(each.first, n).count == each.second; };
-    if (write(n).is_acknowledged && std::ranges::all_of(counts, is_right)) return n;
-  }
-  return 0;
+  std::int64_t n = newest_;
+  while (n > 0 && !(write(n).is_acknowledged && is_right(n, counts))) --n;
+  return n;
 }
 
 std::vector<std::int64_t> Footprints::marks_to_read(Duration time) const {

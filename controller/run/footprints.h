@@ -64,6 +64,8 @@ class Footprints {
   /// The writes that some checked place has not counted from this time on.
   [[nodiscard]] std::int64_t count_unseen(Duration time) const;
   [[nodiscard]] std::vector<WrongWrite> wrong() const;
+  /// With any outcome.
+  [[nodiscard]] std::int64_t count_right() const;
   /// The latest acknowledged write with the right footprint. 0: there is none.
   [[nodiscard]] std::int64_t right_example() const;
   /// For a `read` that takes one mark at a time: those that it has not counted from `time` on, and then the
@@ -87,6 +89,7 @@ class Footprints {
   void add_write(const Op& event, std::size_t position);
   void add_count(const Op& line);
   void date_cells(Place& place, std::int64_t right, Duration now);
+  [[nodiscard]] bool is_right(std::int64_t number, const Counts& checked) const;
   [[nodiscard]] const Cell& cell(const std::string& place, std::int64_t number) const;
   [[nodiscard]] std::optional<WrongWrite> judge(std::int64_t number, const Counts& checked) const;
 

@@ -194,7 +194,8 @@ class MarkCounts final : public CommandWatch {
     };
     // Marks that differ, or none at all, may be those of a slow worker.
     const bool is_plain = stated.empty() && !right.empty() && footprints_.uneven().size() == right.size();
-    const Duration still = is_plain ? kBaselineStill : std::max(kBaselineStill, plan_.expect_recovery / 2);
+    const Duration still =
+        is_plain ? kBaselineStill : std::max(kBaselineStill * 3, plan_.expect_recovery / 2);
     const bool is_still = wait_->counted >= wait_->progressed + still;
     if (!is_still && (stated.empty() || !agrees(stated, right))) {
       if (now < wait_->began + still + plan_.expect_recovery * 3) return;
@@ -238,14 +239,17 @@ class MarkCounts final : public CommandWatch {
     const std::int64_t pending = footprints_.count_pending(at(wait_->began));
     // Two counts with writes between them show whether marks leave a place.
     if (pending == 0 && wait_->counts >= 2) return settle(wait_->counts > 2, now, output);
-    if (has_stalled(pending, now)) progress_ = Progress::kStuck;
+    // A worker that is busy with writes of unknown outcome makes progress too.
+    if (!has_stalled(pending - footprints_.count_right(), now) || pending == 0) return;
+    append(kWorkStalled, {{"writes", pending}}, now, output);
+    progress_ = Progress::kFailed;
   }
 
   void conclude(MonotonicTime now, RunOutput& output) {
     const std::int64_t unseen = footprints_.count_unseen(at(wait_->began));
     const std::int64_t wrong =
         std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
-    const bool is_late = has_stalled(unseen * (kMarksMax + 1) + wrong, now);
+    const bool is_late = has_stalled(unseen * (kMarksMax + 1) + std::ssize(footprints_.wrong()), now);
     const auto may_be_window = [&](const auto& place) { return footprints_.may_be_window(place.first); };
     if (unseen > 0) {
       rest_until_ = now;

@@ -36,7 +36,8 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
     // start.
     const Duration limit = facts.plan.expect_recovery;
     const bool looks_back = witness.anomaly == "unhealthy" || witness.anomaly == "share-not-recovered" ||
-                            witness.anomaly == "test-not-recovered";
+                            witness.anomaly == "test-not-recovered" ||
+                            witness.anomaly == "work-not-recovered";
     const Duration from = history.time(shown_at(witness)) - (looks_back ? limit : Duration());
     if (!stalls.disturb(from, from + limit)) return false;
     blame_once(

@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/stall_times.h"
+#include "common/byte_text.h"
 #include "common/duration.h"
 #include "common/user_text.h"
 #include "controller/report/wording.h"
@@ -67,20 +68,36 @@ Value example_of(const Footprints& footprints, std::int64_t number, const char* 
                     {"rows", own == nullptr ? Value() : *own}};
 }
 
-void accuse_write(const Footprints& footprints, const Footprints::WrongWrite& wrong,
+/// The faults that were active in the time in which the write went wrong.
+std::string suspects_text(const RoundFacts& facts, const Footprints::WrongWrite& wrong) {
+  constexpr std::size_t kSuspectsMax = 3;
+  std::vector<std::string> names;
+  std::string before;
+  for (const FaultRecord& fault : facts.faults) {
+    if (!fault.began || fault.asked > wrong.to) continue;
+    before = printable(fault.kind + " " + describe_targets(fault, facts.plan.nodes));
+    if (fault.to(wrong.to) >= wrong.from) names.push_back(before);
+  }
+  if (names.size() > kSuspectsMax) return fmt::format("Any of {} faults may be the cause", names.size());
+  if (!names.empty()) return fmt::format("It went wrong with {}", fmt::join(names, " or "));
+  return before.empty() ? "It went wrong before any fault" : "It went wrong after the heal of " + before;
+}
+
+void accuse_write(const RoundFacts& facts, const Footprints& footprints, const Footprints::WrongWrite& wrong,
                   FindingBuilder& builder) {
   const Footprints::Write& write = footprints.write(wrong.number);
   const std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
   Witness witness;
   witness.stuck = {{write.invoke, write.complete, "it left " + left}};
-  builder.accuse(
-      words_of(wrong.defect).code, std::move(witness),
-      fmt::format("the write of {} {}, and left {}. Each write should leave {}", terminal_text(write.mark),
-                  write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
-                  footprint_text(footprints.checked())));
+  builder.accuse(words_of(wrong.defect).code, std::move(witness),
+                 fmt::format("the write of {} {}, and left {}. Each write should leave {}. {}",
+                             terminal_text(write.mark),
+                             write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
+                             footprint_text(footprints.checked()), suspects_text(facts, wrong)));
 }
 
-Finding judge_footprints(const HistoryTable& history) {
+Finding judge_footprints(const RoundFacts& facts) {
+  const HistoryTable& history = facts.history;
   FindingBuilder builder(kFootprintsChecker);
   const Footprints footprints = follow_footprints(history);
   const std::vector<std::size_t> settled = nemesis_lines(history, kMarksSettled);
@@ -100,12 +117,13 @@ Finding judge_footprints(const HistoryTable& history) {
     if (!wrong.is_violation) continue;
     if (builder.figure(words.code) == 0)
       examples.push_back(example_of(footprints, wrong.number, words.state, final_line));
-    accuse_write(footprints, wrong, builder);
+    accuse_write(facts, footprints, wrong, builder);
   }
   std::vector<std::string> totals;
   for (const DefectWords& words : kDefectWords) {
     if (const std::int64_t count = builder.figure(words.code); count > 0)
-      totals.push_back(fmt::format("{} {}", report::count_words(count), words.state));
+      totals.push_back(
+          fmt::format("{} {} {}", report::count_words(count), count == 1 ? "is" : "are", words.state));
   }
   name_unchecked_places(footprints, builder);
   if (unfinished > 0)
@@ -119,9 +137,27 @@ Finding judge_footprints(const HistoryTable& history) {
   Finding finding = std::move(builder).finish(fmt::format(
       "each of {} acknowledged writes left {}", acknowledged, footprint_text(footprints.checked())));
   if (!totals.empty())
-    finding.why =
-        fmt::format("wrong writes: {}. {} were acknowledged", fmt::join(totals, ", "), acknowledged);
+    finding.why = fmt::format("of {} writes, {}", report::count_words(footprints.last_number()),
+                              fmt::join(totals, " and "));
   return finding;
+}
+
+void judge_background_work(const RoundFacts& facts, Decision& decision) {
+  Finding finding{"background-work", Verdict::kInvalid, "", {}, {}};
+  for (const std::size_t position : nemesis_lines(facts.history, kWorkStalled)) {
+    Witness& witness = finding.witnesses.emplace_back();
+    witness.anomaly = "work-not-recovered";
+    witness.why = witness.summary = fmt::format(
+        "writes were acknowledged again after a heal, but none got its whole footprint for more than {}. A "
+        "worker "
+        "may have stopped taking jobs. The limit is expect.recovery",
+        print_duration(facts.plan.expect_recovery));
+    finding.why = witness.why;
+    witness.stuck = {
+        {position, std::nullopt,
+         plural(detail_number(facts.history.op(position).value, "writes"), "write") + " waited"}};
+  }
+  if (!finding.witnesses.empty()) decision.findings.push_back(std::move(finding));
 }
 
 Finding judge_tests(const Plan& plan, const HistoryTable& history) {
@@ -150,9 +186,11 @@ Finding judge_tests(const Plan& plan, const HistoryTable& history) {
 
 }  // namespace
 
-void judge_commands(const Plan& plan, const HistoryTable& history, Decision& decision) {
-  if (!uses_commands(plan)) return;
-  decision.findings.push_back(counts_marks(plan) ? judge_footprints(history) : judge_tests(plan, history));
+void judge_commands(const RoundFacts& facts, Decision& decision) {
+  if (!uses_commands(facts.plan)) return;
+  decision.findings.push_back(counts_marks(facts.plan) ? judge_footprints(facts)
+                                                       : judge_tests(facts.plan, facts.history));
+  judge_background_work(facts, decision);
 }
 
 void explain_undecided_commands(Decision& decision) {

@@ -54,7 +54,6 @@ void judge_history(const Plan& plan, const HistoryTable& history, const Evidence
   for (const auto& checker : checkers) decision.findings.push_back(checker->check(history, Budget()));
   if (evidence.real) append_all(decision.findings, evidence.real->own_findings);
   judge_health(plan, history, report::faults_of(history), decision);
-  judge_commands(plan, history, decision);
 }
 
 /// Whether a real run tested what its plan asks for.
@@ -96,6 +95,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
     if (!plan->maelstrom && evidence.info.environment != "sim")
       judge_shares(facts.emplace(RoundFacts{*plan, history, evidence.info}), decision);
   }
+  if (facts) judge_commands(*facts, decision);
   if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
   decision.agreement = check_agreement(summary, decision.findings);
   if (auto live = live_finding(summary, decision.findings)) decision.findings.push_back(*std::move(live));
@@ -124,7 +124,8 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
 
 RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {
   if (any_is(findings, Verdict::kInvalid)) return RunVerdict::kInvalid;
-  if (findings.empty() || any_is(findings, Verdict::kUnknown)) return RunVerdict::kUnknown;
+  if ((findings.empty() && vacuous.empty()) || any_is(findings, Verdict::kUnknown))
+    return RunVerdict::kUnknown;
   return vacuous.empty() ? RunVerdict::kValid : RunVerdict::kVacuous;
 }
 

@@ -154,6 +154,7 @@ class RoundTable {
       if (history_.type(line) == OpType::kFail) waited(line, std::nullopt);
     }
     for (const std::size_t line : nemesis_lines(history_, kShareProbe)) waited(line, std::nullopt);
+    for (const std::size_t line : nemesis_lines(history_, kWorkStalled)) waited(line, std::nullopt);
     for (const std::size_t line : nemesis_lines(history_, kTestRun)) {
       if (history_.op(line).value.find("overdue") != nullptr) waited(line, std::nullopt);
     }

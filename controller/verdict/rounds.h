@@ -54,7 +54,7 @@ void excuse_restarts(const RoundFacts& facts, Decision& decision);
 
 // commands.cc
 /// Adds the finding about a system's `write` or `test` command, if the run used one.
-void judge_commands(const Plan& plan, const HistoryTable& history, Decision& decision);
+void judge_commands(const RoundFacts& facts, Decision& decision);
 /// Drops that finding if it is unknown and the run is vacuous, whose reasons then say why.
 void explain_undecided_commands(Decision& decision);
 [[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);

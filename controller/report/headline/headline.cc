@@ -251,6 +251,11 @@ class Writer {
     if (finding.checker == "availability" && witness != nullptr &&
         (witness->anomaly == "kind-not-recovered" || witness->anomaly == "node-not-recovered"))
       add_sentence(tale, "If the system is only slow, raise expect.recovery");
+    // A write may go wrong long after its answer, and the sentence names the faults of that time.
+    if (finding.checker == "footprints") {
+      add_sentence(tale, capitalised(finding.why));
+      return compose_sentence("", tale);
+    }
     // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
             /*names_earlier_faults=*/witness != nullptr && witness->anomaly != "system-invariant");

@@ -33,6 +33,7 @@ TEST(Judge, UnknownIsNeverValidNorHiddenByVacuity) {
 }
 
 TEST(Judge, AVacuousRunIsNotValid) {
+  EXPECT_EQ(verdict::judge({}, {{"stalled", "its only finding was excused"}}), RunVerdict::kVacuous);
   EXPECT_EQ(verdict::judge({finding_of(Verdict::kValid)}, {{"never-ok", "no load"}}), RunVerdict::kVacuous);
   EXPECT_EQ(verdict::judge({finding_of(Verdict::kValid)}, {}), RunVerdict::kValid);
 }

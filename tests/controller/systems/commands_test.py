@@ -10,11 +10,13 @@ from pathlib import Path
 disagreements = runpy.run_path(Path(__file__).parents[2] / "support/check_again.py")["disagreements"]
 
 # POST stores a line. GET / lists all, GET /latest the last 20, and GET /WORD finds one. With the argument
-# `forgets`, a start empties the store. With `breaks`, GET /check fails from the second start on.
+# `forgets`, a start empties the store. With `breaks`, GET /check fails from the second start on. With `stalls`,
+# no line of a second start shows.
 SERVER = """
 import http.server, os, socketserver, sys
 restarted = os.path.exists("lines")
 log = open("lines", "w" if sys.argv[1] == "forgets" else "a", buffering=1)
+old = len(open("lines").readlines())
 class Handler(http.server.BaseHTTPRequestHandler):
     def reply(self, status, lines=()):
         self.send_response(status)
@@ -27,6 +29,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         lines = open("lines").readlines()
         if self.path == "/check":
             return self.reply(500 if restarted and sys.argv[1] == "breaks" else 200)
+        if restarted and sys.argv[1] == "stalls":
+            lines = lines[:old]
         found = {"/": lines, "/latest": lines[-20:]}.get(self.path, [x for x in lines if self.path[1:] in x])
         self.reply(200 if found or self.path == "/" else 404, found)
 socketserver.TCPServer.allow_reuse_address = True
@@ -93,6 +97,13 @@ class Short(Commands):
 class Long(Commands):
     def test_lost_writes_are_found_by_a_read_of_all(self):
         self.run_toy(1, {"write": WRITE, "read": READ}, "Lost write", "1 round: 1 failed", mode="forgets")
+
+    def test_work_that_stalls_fails_its_round(self):
+        self.run_toy(1, {"write": WRITE, "read": READ}, "did not recover, so all nodes are restarted",
+                     "work-not-recovered", mode="stalls",
+                     plan={"time_limit": "20s", "expect": {"recovery": "3s"},
+                           "faults": {"random": {"kinds": ["kill"], "gap": ["1s", "1s"],
+                                                 "duration": ["1s", "1s"]}}})
 
     def test_a_read_of_one_mark_may_fail_for_a_lost_write(self):
         commands = {"write": WRITE, "read": 'curl -fsS "$URL/$MARK"'}
