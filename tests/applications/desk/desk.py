@@ -20,7 +20,7 @@ import redis
 FILE = os.environ.get("FILE")
 ERRORS = (psycopg2.Error, sqlite3.Error, redis.RedisError)
 DATABASE = "host=db user=postgres connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1"
-KEY = "integer primary key" if FILE else "bigserial primary key"
+KEY = "integer primary key autoincrement" if FILE else "bigserial primary key"
 # The odd names must stay names in Ordeal's queries.
 TABLES = f"""
 create table if not exists tickets (id {KEY}, "ti""tle" text);
