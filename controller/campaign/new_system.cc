@@ -142,9 +142,9 @@ std::string application_text(const std::string& name, const std::string& source,
       "# Without a client, Ordeal sends GET requests, and checks availability and recovery.\n"
       "options: {{port: {}, path: {}{}, hostname: localhost{}}}\n\n"
       "# To check the data too, remove the # from these lines, and adapt the request. It must store $MARK.\n"
-      "# commands:\n"
-      "#   write: >\n"
-      "#     curl -fsSL{} --max-redirs 0 -H \"Host: localhost\" \"$URL/orders\" -d \"customer=$MARK\"\n\n"
+      "#commands:\n"
+      "#  write: >\n"
+      "#    curl -fsSL{} --max-redirs 0 -H \"Host: localhost\" \"$URL/orders\" -d \"customer=$MARK\"\n\n"
       "# For more than commands can do, adapt client.py, and use these lines in their place:\n"
       "# client: [python3, client.py, \"{{{{port}}}}\"]\n"
       "# workloads: {{set: set-full}}\n",

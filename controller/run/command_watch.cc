@@ -89,6 +89,11 @@ bool CommandWatch::run_starting(Now now, RunOutput& output) {
 }
 
 void CommandWatch::watch(Now now, bool no_fault, RunOutput& output) {
+  if (!no_fault && !is_fault_active_ && progress_ == Progress::kOpen)
+    tally_.leave_unchecked(
+        "recovery-time",
+        "whether the commands' results recover from each fault, because the next fault came "
+        "first and may have cured them. Make the gaps between faults longer");
   if (std::exchange(is_fault_active_, !no_fault) && no_fault) {
     healed_at_ = now.monotonic;
     owes_setup_ = has_setup_;

@@ -149,15 +149,16 @@ std::vector<std::string> Footprints::places() const {
   return names;
 }
 
-Footprints::Counts Footprints::common() const {
-  Counts counts = newest_ == 0 ? Counts() : counts_of(newest_);
-  std::erase_if(counts, [&](const auto& each) {
-    bool differs = each.second == 0;
-    for (std::int64_t n = 1; n <= last_number(); ++n)
-      differs = differs || (write(n).is_acknowledged && cell(each.first, n).count != each.second);
-    return differs;
-  });
-  return counts;
+Footprints::Counts Footprints::common_up_to(std::int64_t last) const {
+  std::optional<Counts> common;
+  for (std::int64_t n = 1; n <= last; ++n) {
+    if (!write(n).is_acknowledged) continue;
+    if (!common) common = counts_of(n);
+    std::erase_if(*common, [&](const auto& each) {
+      return each.second == 0 || cell(each.first, n).count != each.second;
+    });
+  }
+  return common.value_or(Counts());
 }
 
 /// A queue or a window drops its oldest marks first. A place that keeps those of the baseline is none, even

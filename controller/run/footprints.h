@@ -48,7 +48,10 @@ class Footprints {
   [[nodiscard]] std::vector<std::string> places() const;
 
   /// What every acknowledged write has left alike. For the baseline.
-  [[nodiscard]] Counts common() const;
+  [[nodiscard]] Counts common() const { return common_up_to(last_number()); }
+  /// The same for the baseline's writes, as the latest count has them.
+  [[nodiscard]] Counts baseline_now() const { return common_up_to(baseline_); }
+  [[nodiscard]] bool is_stated() const { return is_stated_; }
   /// As the history states it. Empty before that.
   [[nodiscard]] const Counts& right() const { return right_; }
   /// `right` without the queues and windows.
@@ -86,6 +89,7 @@ class Footprints {
     Duration newest_right;    ///< when the latest write began that has ever been right here
   };
 
+  [[nodiscard]] Counts common_up_to(std::int64_t last) const;
   void add_write(const Op& event, std::size_t position);
   void add_count(const Op& line);
   void date_cells(Place& place, std::int64_t right, Duration now);

@@ -76,6 +76,8 @@ class MarkCounts final : public CommandWatch {
     const bool is_whole = stage_ == Stage::kBaseline || (stage_ == Stage::kFinal && wait_->counts == 0);
     Value::Map request{
         {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", stage_ != Stage::kLoad}};
+    // A worker may create its table late.
+    request["surveys"] = is_whole && (stage_ == Stage::kFinal || wait_->counts == 2);
     Value::List places;
     for (const std::string& place : footprints_.places()) {
       if (stage_ == Stage::kBaseline || footprints_.right().contains(place)) places.emplace_back(place);

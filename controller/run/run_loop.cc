@@ -310,7 +310,9 @@ bool RunLoop::State::run_converging() {
 }
 
 std::optional<Duration> RunLoop::State::phase_limit() const {
-  if (phase == RunPhase::kStarting) return standing.began() ? std::nullopt : std::optional(start_limit(plan));
+  // The baseline of commands has limits of its own.
+  if (phase == RunPhase::kStarting)
+    return standing.began() || uses_commands(plan) ? std::nullopt : std::optional(start_limit(plan));
   if (examiner.is_in_charge() && (in_final_reads() || (recovery_start && !has_recovered))) {
     const std::optional<MonotonicTime> end = examiner.deadline(now.monotonic);
     return end ? std::optional(*end - phase_start) : std::nullopt;

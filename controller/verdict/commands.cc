@@ -7,8 +7,7 @@
 #include "common/duration.h"
 #include "common/user_text.h"
 #include "controller/report/wording.h"
-#include "controller/run/footprints.h"
-#include "controller/verdict/rounds.h"
+#include "controller/verdict/command_doubts.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -96,10 +95,9 @@ void accuse_write(const RoundFacts& facts, const Footprints& footprints, const F
                              footprint_text(footprints.checked()), suspects_text(facts, wrong)));
 }
 
-Finding judge_footprints(const RoundFacts& facts) {
+Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
   const HistoryTable& history = facts.history;
   FindingBuilder builder(kFootprintsChecker);
-  const Footprints footprints = follow_footprints(history);
   const std::vector<std::size_t> settled = nemesis_lines(history, kMarksSettled);
   if (settled.empty() || footprints.checked().empty()) {
     builder.give_up(settled.empty() ? "the history has no final count of the marks"
@@ -139,6 +137,8 @@ Finding judge_footprints(const RoundFacts& facts) {
   if (!totals.empty())
     finding.why = fmt::format("of {} writes, {}", report::count_words(footprints.last_number()),
                               fmt::join(totals, " and "));
+  if (!totals.empty() && first_beyond_page(footprints) > 0)
+    finding.why += ". `read` shows only the first writes. If it prints one page, correct it";
   return finding;
 }
 
@@ -177,8 +177,11 @@ Finding judge_tests(const Plan& plan, const HistoryTable& history) {
                                "heal: {}",
                                print_duration(plan.expect_recovery), terminal_text(line.error, 500)));
   }
+  if (builder.figure("failed-in-faults") == 0)
+    builder.leave_unchecked("test-unaffected",
+                            "whether `test` uses the system, because no fault made it fail");
   if (!is_passing) builder.give_up("`test` did not pass in the end");
-  const std::string why = fmt::format("`test` passed {}, and after each recovery. It failed {} during faults",
+  const std::string why = fmt::format("`test` passed {}, also in the end. It failed {} during faults",
                                       plural(builder.figure("passed"), "time"),
                                       plural(builder.figure("failed-in-faults"), "time"));
   return std::move(builder).finish(why);
@@ -188,8 +191,12 @@ Finding judge_tests(const Plan& plan, const HistoryTable& history) {
 
 void judge_commands(const RoundFacts& facts, Decision& decision) {
   if (!uses_commands(facts.plan)) return;
-  decision.findings.push_back(counts_marks(facts.plan) ? judge_footprints(facts)
-                                                       : judge_tests(facts.plan, facts.history));
+  const bool writes = counts_marks(facts.plan);
+  const Footprints footprints = follow_footprints(facts.history);
+  if (std::optional<VacuousReason> doubt = writes ? doubt_footprints(facts, footprints) : doubt_tests(facts))
+    return void(decision.vacuous.insert(decision.vacuous.begin(), *std::move(doubt)));
+  decision.findings.push_back(writes ? judge_footprints(facts, footprints)
+                                     : judge_tests(facts.plan, facts.history));
   judge_background_work(facts, decision);
 }
 

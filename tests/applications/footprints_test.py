@@ -102,7 +102,7 @@ class Billing(Application):
         dockerfile.write_text(dockerfile.read_text().replace("RUN apt-get", "# The image has these:"))
         self.assertEqual(self.ordeal("init", "billing", "--from", "compose.yaml").returncode, 0)
         system = self.folder / "billing/system.yaml"
-        system.write_text(system.read_text().replace("# commands:", "commands:").replace("#   ", "  "))
+        system.write_text(system.read_text().replace("#commands:", "commands:").replace("#  ", "  "))
 
     def test_no_fault_is_valid(self):
         self.run_system(0, NO_FAULTS)

@@ -48,7 +48,10 @@ RestartPolicy restart_policy_of(const json::value& service) {
 
 void find_service_port(const json::value& service, Component& component) {
   component.is_published = !os::list_at(service, "/ports").empty();
-  component.port = static_cast<std::uint16_t>(os::number_at(service, "/ports/0/target"));
+  for (const json::value& port : os::list_at(service, "/ports")) {
+    if (component.port == 0 && os::text_at(port, "/protocol") != "udp")
+      component.port = static_cast<std::uint16_t>(os::number_at(port, "/target"));
+  }
   if (component.port == 0)
     component.port =
         static_cast<std::uint16_t>(std::strtoul(os::text_at(service, "/expose/0").c_str(), nullptr, 10));

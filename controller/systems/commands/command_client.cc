@@ -28,6 +28,7 @@ static void json_fields(JsonFields& json, CountRequest& request) {
   json.field("places", request.places);
   json.field("all_tables", request.all_tables);
   json.field("all_rows", request.all_rows);
+  json.field("surveys", request.surveys);
   json.field("marks", request.marks);
   json.field("shows_rows", request.shows_rows);
 }

@@ -5,6 +5,7 @@
 #include "controller/systems/commands/command_shell.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <fnmatch.h>
 
@@ -16,9 +17,11 @@ constexpr std::uint64_t kLargeTableBytes = std::uint64_t{8} << 20U;
 constexpr std::int64_t kNewerRowsMax = 1000;
 constexpr std::size_t kRowsShownMax = 5;
 
-bool is_ignored(const Settings& settings, const std::string& name) {
+/// A pattern for tables, such as *log*, must not take a whole component or database with it.
+bool is_ignored(const Settings& settings, const std::string& name, bool is_table = false) {
   return std::ranges::any_of(settings.ignore, [&](const std::string& pattern) {
-    return pattern == name || ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
+    const bool may_match = is_table || pattern.find('/') != std::string::npos;
+    return pattern == name || (may_match && ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0);
   });
 }
 
@@ -119,7 +122,7 @@ void Databases::name_places(const Settings& settings) {
   for (Source& source : sources_) {
     for (Table& table : source.tables) {
       const std::string full = full_name(source.database, table);
-      if (!is_ignored(settings, table.name) && !is_ignored(settings, full))
+      if (!is_ignored(settings, table.name, /*is_table=*/true) && !is_ignored(settings, full))
         table.place = terminal_text(full_names[table.name].size() == 1 ? table.name : full);
     }
   }
@@ -172,6 +175,13 @@ std::vector<std::string> Databases::describe() const {
                                  terminal_text(full_name(source.database)),
                                  engine_name(source.database.engine)));
   }
+  std::set<std::string> ignored;
+  for (const Source& source : sources_) {
+    for (const Table& table : source.tables) {
+      if (table.place.empty()) ignored.insert(terminal_text(table.name));
+    }
+  }
+  if (!ignored.empty()) sentences.insert(fmt::format("`ignore` leaves out {}", fmt::join(ignored, ", ")));
   return {sentences.begin(), sentences.end()};
 }
 
@@ -239,7 +249,9 @@ Status Databases::count_in(Source& source, const Scan& scan, const CountRequest&
 Status Databases::count(const Settings& settings, const CountRequest& request, MonotonicTime deadline,
                         Found& found) {
   access_.set_deadline(deadline);
-  if (Status status = surveyed_ == settings.containers ? Status() : survey(settings, deadline); !status.ok())
+  if (Status status =
+          surveyed_ == settings.containers && !request.surveys ? Status() : survey(settings, deadline);
+      !status.ok())
     return status;
   const std::set<std::string> known = places();
   Status status;

@@ -23,6 +23,7 @@ struct CountRequest {
   bool all_rows = false;            ///< false: large tables may be read from their floor on
   std::vector<std::int64_t> marks;  ///< for a `read` that takes one at a time, and whose rows are shown
   bool shows_rows = false;
+  bool surveys = false;  ///< again
 };
 
 class Databases {

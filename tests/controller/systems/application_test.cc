@@ -69,6 +69,12 @@ TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {
   EXPECT_EQ(web.path, "/up");
 }
 
+TEST(ComposeFile, TheServedPortIsNotOneOfUdp) {
+  const Application dns =
+      of_services(R"("dns": {"image": "d", "ports": [{"target": 53, "protocol": "udp"}, {"target": 8081}]})");
+  EXPECT_EQ(dns.components.front().port, 8081);
+}
+
 TEST(ComposeFile, NamesEachKeyThatItLeavesOut) {
   const Application shop = of_services(R"(
       "a": {"build": {"context": ".", "ssh": ["default"]}, "network_mode": "none", "of_tomorrow": 1},

@@ -31,7 +31,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.reply(500 if restarted and sys.argv[1] == "breaks" else 200)
         if restarted and sys.argv[1] == "stalls":
             lines = lines[:old]
-        found = {"/": lines, "/latest": lines[-20:]}.get(self.path, [x for x in lines if self.path[1:] in x])
+        found = {"/": lines, "/latest": lines[-20:], "/first": lines[:12]}.get(self.path)
+        found = found or [line for line in lines if self.path[1:] in line]
         self.reply(200 if found or self.path == "/" else 404, found)
 socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer(("", 8080), Handler).serve_forever()
@@ -39,6 +40,7 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()
 WRITE = 'curl -fsS "$URL" -d "$MARK"'
 READ = 'curl -fsS "$URL"'
 KILL = [{"at": "1s", "for": "300ms", "fault": "kill"}]
+LONG_KILL = [{"at": "500ms", "for": "1500ms", "fault": "kill"}]
 
 
 class Commands(unittest.TestCase):
@@ -88,6 +90,7 @@ class Short(Commands):
 
     def test_wrong_keys_are_refused(self):
         self.run_toy(254, {"write": WRITE}, "toy has no `read` command")
+        self.run_toy(254, {"write": ["curl", "$URL"], "read": READ}, "runs without a shell")
         self.run_toy(254, {"read": READ}, "lacks `write` or `test`")
         self.run_toy(254, {"write": WRITE, "raed": READ}, "Did you mean 'read'")
         self.run_toy(254, {"write": WRITE, "read": READ}, "client does not apply", client=["true"])
@@ -122,6 +125,21 @@ class Long(Commands):
         self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place",
                      events=events)
 
+    def test_a_first_page_accuses_nobody(self):
+        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/first"'}, "only a first page",
+                     events=[{"at": "2500ms", "for": "200ms", "fault": "kill"}])
+
+    def test_a_write_that_cannot_fail_accuses_nobody(self):
+        self.run_toy(2, {"write": f"{WRITE} | cat", "read": READ}, "while its node was dead", events=LONG_KILL)
+
+    def test_work_that_comes_after_the_baseline_accuses_nobody(self):
+        read = f"{READ}; test $(wc -l < {self.top}/setups) -le 2 || {READ}"
+        self.run_toy(2, {"setup": f"echo >> {self.top}/setups", "write": WRITE, "read": read},
+                     "but each had 2 in the end")
+
+    def test_a_test_that_does_not_use_the_system_is_vacuous(self):
+        self.run_toy(2, {"test": "true"}, "while every entry node was dead", events=LONG_KILL)
+
     def test_a_write_that_stores_no_mark_is_vacuous(self):
         self.run_toy(2, {"write": "true", "read": READ}, "verdict: vacuous", "no mark of the first writes")
 
@@ -154,8 +172,7 @@ class Long(Commands):
         self.run_toy(1, {"test": 'cat broken > "$ANTITHESIS_SDK_LOCAL_OUTPUT"'}, '"paid"')
 
     def test_a_test_may_fail_during_a_fault(self):
-        events = [{"at": "500ms", "for": "1500ms", "fault": "kill"}]
-        self.run_toy(0, {"test": 'curl -fsS "$URL/check"'}, "after each recovery", events=events)
+        self.run_toy(0, {"test": 'curl -fsS "$URL/check"'}, "also in the end", events=LONG_KILL)
         self.assertIn("failed during a fault", self.stored("report.html"))
 
     def test_a_test_that_cannot_be_repeated_is_vacuous(self):
