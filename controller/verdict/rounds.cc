@@ -42,8 +42,9 @@ class RoundTable {
     // The examiner's last checks belong to the last round.
     if (!rounds_.empty() && !decision.vacuous.empty())
       lower(rounds_.back(), RoundOutcome::kInconclusive, "the run is vacuous");
-    // Nobody knows whether a checker program looks at data.
-    bool data_checked = decision.vacuous.empty() && restart_times(facts_).empty() &&
+    // Nobody knows whether a checker program looks at data. Marks are counted before any later restart.
+    bool data_checked = decision.vacuous.empty() &&
+                        (restart_times(facts_).empty() || counts_marks(facts_.plan)) &&
                         (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty()) &&
                         facts_.plan.system.level != kTestChecker;
     Duration examples_from = end_;
