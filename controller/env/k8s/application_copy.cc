@@ -90,8 +90,9 @@ class ApplicationCopy final : public SupervisedPods {
     const Member& member = members_.at(node.value() - 1);
     std::vector<std::string> words = {"sh",
                                       "-c",
-                                      R"(read -r pod < "$0" && exec kubectl exec "$pod" "$@")",
+                                      R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")",
                                       pod_file(node),
+                                      "exec",  // A caller may add flags after this word.
                                       "--namespace=" + api_.access().name_space,
                                       "--container=" + member.container};
     std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
