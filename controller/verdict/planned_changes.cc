@@ -165,7 +165,8 @@ class ChangeJudge {
           {"change-end", "whether its operator moves a pod off a drained machine, since " + text});
     if (!is_blocked && (outcome != "stuck" || meets_other_fault(change.asked, change.to(end_))))
       return void(decision_.vacuous.emplace_back("change-unfinished", text));
-    if (stalls_.disturb(change.asked, change.to(end_))) return excuse(change, text);
+    // A budget blocks by its numbers, however slow the machine is.
+    if (!is_blocked && stalls_.disturb(change.asked, change.to(end_))) return excuse(change, text);
     Witness witness;
     witness.anomaly = is_blocked ? "eviction-blocked" : "change-stuck";
     witness.summary = text;

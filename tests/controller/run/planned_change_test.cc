@@ -14,8 +14,17 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
 /// The anomalies with their hints, the vacuous codes, and the codes of what was not checked.
-std::string platform_verdict(const Plan& plan, const Script& script) {
-  const HistoryTable history = drive(plan, 1, script).history;
+/// `stall`: of the controller, just before the heal.
+std::string platform_verdict(const Plan& plan, const Script& script, Duration stall = {}) {
+  History events = drive(plan, 1, script).history;
+  if (stall > Duration()) {
+    const auto heal = std::ranges::find(events, "stop-rollout", &Op::f);
+    Op line = *heal;
+    line.f = "stalled";
+    line.value = Value::Map{{"ns", stall.ns()}};
+    events.insert(heal, line);
+  }
+  const HistoryTable history = events;
   const report::RunInfo info;
   const verdict::RoundFacts facts{plan, history, info};
   verdict::Decision decision;
@@ -35,6 +44,7 @@ struct Rollout {
   Value::Map measured = {{"outcome", "ended"}, {"workloads", "web"}, {"lossless", true}, {"pre_stop", false}};
   std::vector<std::int64_t> drops_at_ms = {3500};
   Script script = {};
+  Duration stall = {};
 
   std::string verdict() {
     script.measured = measured;
@@ -43,7 +53,7 @@ struct Rollout {
         return ms <= at.ms() && at.ms() < ms + 20;
       });
     };
-    return platform_verdict(plan, script);
+    return platform_verdict(plan, script, stall);
   }
 };
 
@@ -80,8 +90,10 @@ TEST(PlannedChange, IsNotBlamedForAnotherFault) {
 
 TEST(PlannedChange, IsNotBlamedWhileTheMachineIsBusy) {
   Rollout rollout;
-  rollout.script.at_ms[4000] = {MachineBusy{seconds(1)}};
+  rollout.stall = seconds(1);
   EXPECT_EQ(rollout.verdict(), "vacuous stalled");
+  rollout.measured["outcome"] = "blocked";
+  EXPECT_THAT(rollout.verdict(), HasSubstr("eviction-blocked"));
 }
 
 TEST(PlannedChange, MustEndUnlessTheClusterHindersIt) {
