@@ -169,6 +169,8 @@ inline const std::vector<Folder> kFolders = {
       "controller/env/wire",
       "controller/env/driver",
       "controller/env/k8s/pod_spec.h",
+      "controller/systems/http/http_client.h",
+      "controller/systems/http/http_command.h",
       "controller/env/pipes"},
      {"fmt", "Boost.JSON"},
      false},
