@@ -46,7 +46,7 @@ std::string_view runs_words(FaultRuns runs) {
     case FaultRuns::kInSimulator:
       return "in the simulator";
     case FaultRuns::kOnRealNodes:
-    case FaultRuns::kOnPods:
+    case FaultRuns::kOnAttachedPods:
       return "on real nodes";
     case FaultRuns::kNowhere:
       break;

@@ -48,10 +48,6 @@ Role role_of_kind(FaultKind kind) {
     case FaultKind::kMembers:
     case FaultKind::kDeletePod:
     case FaultKind::kRequest:
-    case FaultKind::kRollout:
-    case FaultKind::kEvict:
-    case FaultKind::kScale:
-    case FaultKind::kUpgrade:
     case FaultKind::kUnknown:
       break;
   }

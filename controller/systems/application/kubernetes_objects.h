@@ -28,14 +28,14 @@ struct KubernetesObject {
 [[nodiscard]] Result<std::vector<KubernetesObject>> parse_kubernetes_objects(std::string_view text,
                                                                              const std::string& origin);
 
-/// Errors as of read_application.
+/// `name_space`: the copy's. Errors as of read_application.
 [[nodiscard]] Result<Application> application_of_objects(const std::vector<KubernetesObject>& objects,
                                                          const ApplicationSource& source,
-                                                         const Rendering& rendering);
+                                                         const std::string& name_space);
 
 /// Requires: the source's paths are absolute. Errors as of read_application.
 [[nodiscard]] Result<Application> read_kubernetes_application(const ApplicationSource& source,
                                                               const std::string& name,
-                                                              const Rendering& rendering);
+                                                              const std::string& name_space);
 
 }  // namespace ordeal::env

@@ -31,10 +31,9 @@ TEST(Swarm, SwitchesFaultsOffAndReachesAllOfThem) {
     kinds_of_a_seed.insert(here.size());
     drawn.insert(here.begin(), here.end());
   }
-  // Most are for real nodes alone. The others would change what every seed means, for faults that it has
+  // Three are for real nodes alone. The others would change what every seed means, for faults that it has
   // under other names.
-  for (const char* left_out : {"cpu", "memory", "gray", "shutdown", "delete-pod", "request", "dns", "rollout",
-                               "evict", "scale", "upgrade"})
+  for (const char* left_out : {"cpu", "memory", "gray", "shutdown", "delete-pod", "request", "dns"})
     EXPECT_TRUE(drawn.insert(left_out).second) << left_out;
   EXPECT_EQ(drawn.size(), fault_names().size());
   EXPECT_LE(*kinds_of_a_seed.begin(), 2U);
