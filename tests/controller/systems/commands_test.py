@@ -10,8 +10,8 @@ from pathlib import Path
 disagreements = runpy.run_path(Path(__file__).parents[2] / "support/check_again.py")["disagreements"]
 
 # POST stores a line. GET / lists all, GET /latest the last 20, and GET /WORD finds one. With the argument
-# `forgets`, a start empties the store. With `breaks`, GET /check fails from the second start on. With `stalls`,
-# no line of a second start shows.
+# `forgets`, a start empties the store. With `breaks`, GET /check fails from the second start on. With
+# `stalls`, no line of a second start shows.
 SERVER = """
 import http.server, os, socketserver, sys
 restarted = os.path.exists("lines")
@@ -130,7 +130,8 @@ class Long(Commands):
                      events=[{"at": "2500ms", "for": "200ms", "fault": "kill"}])
 
     def test_a_write_that_cannot_fail_accuses_nobody(self):
-        self.run_toy(2, {"write": f"{WRITE} | cat", "read": READ}, "while its node was dead", events=LONG_KILL)
+        self.run_toy(2, {"write": f"{WRITE} | cat", "read": READ}, "while its node was dead",
+                     events=LONG_KILL)
 
     def test_work_that_comes_after_the_baseline_accuses_nobody(self):
         read = f"{READ}; test $(wc -l < {self.top}/setups) -le 2 || {READ}"
