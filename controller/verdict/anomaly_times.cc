@@ -213,8 +213,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
     std::erase_if(all, [&](const TimedAnomaly& each) {
       // Any later answer may follow from that loss, unless it is about a single element of a set.
       const bool may_follow = each.of_data && !each.exact;
-      return each.to > restart.earliest &&
-             (may_follow || each.from <= restart.earliest || each.to <= restart.latest);
+      return (may_follow && each.to > restart.earliest) || may_come_from(restart, each.from, each.to);
     });
   }
   date_back_to_disk_faults(facts, all);

@@ -109,7 +109,15 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   if (const std::int64_t number = footprints.right_example(); number > 0)
     examples.push_back(example_of(footprints, number, "right", final_line));
   std::int64_t unfinished = 0;
+  const std::vector<report::TimeBounds> restarts = restart_times(facts);
   for (const Footprints::WrongWrite& wrong : footprints.wrong()) {
+    const auto may_be_cause = [&](const auto& restart) {
+      return may_come_from(restart, wrong.from, wrong.to);
+    };
+    if (std::ranges::any_of(restarts, may_be_cause)) {
+      builder.add("excused", 1);
+      continue;
+    }
     const DefectWords& words = words_of(wrong.defect);
     unfinished += wrong.is_violation ? 0 : 1;
     if (!wrong.is_violation) continue;
@@ -132,8 +140,9 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   builder.count("unknown-half-done", unfinished);
   if (!totals.empty()) builder.note("examples", std::move(examples));
   const std::string acknowledged = report::count_words(footprints.count_acknowledged());
+  const char* apart = builder.figure("excused") > 0 ? ", apart from those that Ordeal's own restart hit" : "";
   Finding finding = std::move(builder).finish(fmt::format(
-      "each of {} acknowledged writes left {}", acknowledged, footprint_text(footprints.checked())));
+      "each of {} acknowledged writes left {}{}", acknowledged, footprint_text(footprints.checked()), apart));
   if (!totals.empty())
     finding.why = fmt::format("of {} writes, {}", report::count_words(footprints.last_number()),
                               fmt::join(totals, " and "));

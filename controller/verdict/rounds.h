@@ -49,6 +49,10 @@ struct TimedAnomaly {
 [[nodiscard]] std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding);
 /// From each such restart until the next fault.
 [[nodiscard]] std::vector<report::TimeBounds> restart_times(const RoundFacts& facts);
+/// Whether that restart may have caused what went wrong between these times.
+[[nodiscard]] inline bool may_come_from(const report::TimeBounds& restart, Duration from, Duration to) {
+  return to > restart.earliest && (from <= restart.earliest || to <= restart.latest);
+}
 /// Drops the findings that have no other anomalies.
 void excuse_restarts(const RoundFacts& facts, Decision& decision);
 
