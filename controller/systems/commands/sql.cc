@@ -49,8 +49,8 @@ Select columns_select(Engine engine) {
   WHEN t.typname IN ('int4', 'int8') AND EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid
     AND i.indisprimary AND i.indnatts = 1 AND i.indkey[0] = a.attnum) THEN 'key'
   WHEN t.typcategory IN ('B', 'D', 'G', 'I', 'N', 'T', 'V') OR t.typname = 'uuid' THEN 'other' ELSE 'text' END)sql",
-             "pg_table_size(c.oid) + (SELECT coalesce(sum(pg_table_size(inhrelid)), 0) FROM pg_inherits "
-             "WHERE inhparent = c.oid)"},
+             R"sql(pg_table_size(c.oid) +
+  (SELECT coalesce(sum(pg_table_size(inhrelid)), 0) FROM pg_inherits WHERE inhparent = c.oid))sql"},
             R"sql(FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
   WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^pg_'
@@ -59,8 +59,8 @@ Select columns_select(Engine engine) {
   ORDER BY n.nspname, c.relname, a.attnum)sql"};
   if (engine == Engine::kMysql)
     return {{"'c'", "c.table_schema", "c.table_name", "c.column_name",
-             "CASE WHEN c.extra LIKE '%auto_increment%' THEN 'key' "
-             "WHEN c.data_type REGEXP 'char|text|blob|binary|json' THEN 'text' ELSE 'other' END",
+             R"sql(CASE WHEN c.extra LIKE '%auto_increment%' THEN 'key'
+  WHEN c.data_type REGEXP 'char|text|blob|binary|json' THEN 'text' ELSE 'other' END)sql",
              "COALESCE(t.data_length, 0)"},
             R"sql(FROM information_schema.columns c JOIN information_schema.tables t
     ON t.table_schema = c.table_schema AND t.table_name = c.table_name

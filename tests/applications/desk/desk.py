@@ -78,6 +78,7 @@ def make_tables():
         for statement in TABLES.split(";"):
             sql(statement)
         if os.environ.get("OLD_ROWS") and not sql("select 1 from tickets limit 1"):
+            sql("set local session_replication_role = replica")  # Without a million checks of the key.
             sql('insert into tickets ("ti""tle") select md5(n::text) from generate_series(1, %s) n',
                 int(os.environ["OLD_ROWS"]))
             sql("""insert into "re'ceipts" (ticket) select id from tickets""")
