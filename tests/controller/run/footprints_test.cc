@@ -11,7 +11,7 @@ namespace {
 using Defect = Footprints::Defect;
 
 /// A history in which two writes of the baseline have each left an order and an invoice.
-class FootprintsTest : public testing::Test {
+class FootprintsTest : public ::testing::Test {
  protected:
   void begin(Value::Map options = {}) {
     write();
