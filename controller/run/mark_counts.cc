@@ -74,8 +74,10 @@ class MarkCounts final : public CommandWatch {
 
   void count(Now now, RunOutput& output) {
     const bool is_whole = stage_ == Stage::kBaseline || (stage_ == Stage::kFinal && wait_->counts == 0);
+    // Other counts may skip the old rows of a large table.
+    const bool may_accuse = stage_ >= Stage::kFinal && (is_whole || !footprints_.wrong().empty());
     Value::Map request{
-        {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", stage_ != Stage::kLoad}};
+        {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", may_accuse}};
     // A worker may create its table late.
     request["surveys"] = is_whole && (stage_ == Stage::kFinal || wait_->counts == 2);
     Value::List places;

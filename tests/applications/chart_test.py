@@ -4,7 +4,7 @@ import subprocess
 import tempfile
 import unittest
 
-from shop import ORDEAL, ROOT, LongShop, Shop, shell, wait_for
+from shop import NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 IMAGE = "k8s-lab.local/ordeal:test"
 OWN = ("kubectl", "--namespace=own")
@@ -74,6 +74,11 @@ class Long(LongShop, Shop):
         self.assertRegex(said, r"(?m)^\d\. .* to a lost write")
         self.assertEqual(len(list(self.folder.glob("store/search/*/*/report.html"))), 1)
         self.assertEqual(self.leftovers(), [])
+
+    def test_marks_are_counted_in_the_database(self):
+        with self.system.open("a") as system:
+            system.write('commands:\n  write: curl -fsS -X POST "$URL/orders/$MARK/1"\n')
+        self.assertIn("acknowledged writes left 1 in orders", self.run_shop(0, NO_FAULTS))
 
     def test_delete_pod_needs_no_agent(self):
         attach = self.start_own_copy()

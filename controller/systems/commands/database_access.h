@@ -16,6 +16,8 @@ struct Database {
   // Of a file.
   std::string inode = {};
   std::uint64_t bytes = 0;
+
+  friend bool operator==(const Database&, const Database&) = default;
 };
 
 /// Above this, a database is refused, because each count reads it.

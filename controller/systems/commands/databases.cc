@@ -85,6 +85,16 @@ void add_rows(const Table& table, const std::vector<Fields>& rows, const std::st
   }
 }
 
+/// To find these again would read each large table twice.
+void keep_findings(const std::vector<Table>& old, std::vector<Table>& tables) {
+  for (Table& table : tables) {
+    const auto same = std::ranges::find(old, table.place, &Table::place);
+    if (same == old.end() || table.place.empty()) continue;
+    table.holds_marks = same->holds_marks;
+    if (table.key() != nullptr) table.floor = same->floor;
+  }
+}
+
 }  // namespace
 
 Status Databases::survey_container(const Container& container, const Settings& settings) {
@@ -147,7 +157,7 @@ Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
   access_.set_deadline(deadline);
   surveyed_.reset();
   knows_marked_tables_ = false;
-  sources_.clear();
+  const std::vector<Source> before_survey = std::exchange(sources_, {});
   std::map<std::string, std::set<bool>> has_server;  // by component
   for (const Container& container : settings.containers) {
     if (is_ignored(settings, container.component)) continue;
@@ -161,6 +171,10 @@ Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
                         {ErrorCode::kUnavailable, "a replica has no server or no tables"});
   }
   name_places(settings);
+  for (Source& source : sources_) {
+    const auto old = std::ranges::find(before_survey, source.database, &Source::database);
+    if (old != before_survey.end()) keep_findings(old->tables, source.tables);
+  }
   if (Status fits = check_sizes(); !fits.ok()) return fits;
   surveyed_ = settings.containers;
   return {};
