@@ -1,6 +1,8 @@
 #include "common/environment.h"
 #include "common/json_fields.h"
 
+#include <array>
+
 namespace ordeal {
 namespace {
 
@@ -116,6 +118,11 @@ struct Describe {
   Value::Map operator()(const CommandFault& fault) const {
     return {{"nodes", JsonFields::value_of(fault.nodes)}};
   }
+  Value::Map operator()(const ChangeFault& fault) const {
+    Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
+    add(map, "replicas", fault.replicas);
+    return map;
+  }
   Value::Map operator()(const TransferFault& fault) const { return {{"node", node_name(fault.target)}}; }
   Value::Map operator()(const MembersFault& fault) const {
     const bool demotes = !fault.learners.empty();
@@ -157,6 +164,10 @@ struct TraitsOf {
   SpecTraits operator()(const RequestFault&) const { return {"requests", kMachine, kRuns}; }
   SpecTraits operator()(const CommandFault& fault) const {
     return {"command", kCommands, fault.stops ? kStopped : kRuns};
+  }
+  SpecTraits operator()(const ChangeFault& fault) const {
+    constexpr std::array kNames = {"rollout", "evict", "scale", "upgrade"};
+    return {kNames.at(static_cast<std::size_t>(fault.action)), kPlatform, kRuns};
   }
 };
 

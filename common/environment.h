@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -154,9 +155,28 @@ struct CommandFault {
   std::vector<NodeId> nodes;
   bool stops = false;  ///< its steps stop the nodes, and start them again
 };
-using FaultSpec =
-    std::variant<PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault, DiskFault,
-                 CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
+/// How the release that an upgrade installs differs from the first. Paths start in the system's folder.
+struct NextRelease {
+  std::string chart = {};
+  std::vector<std::string> manifests = {};
+  std::vector<std::string> values = {};
+  std::map<std::string, std::string> settings = {};
+
+  friend bool operator==(const NextRelease&, const NextRelease&) = default;
+};
+/// A planned change, which the platform carries out by its own rules. Applying the fault begins it. Removing
+/// the fault waits for its end, and then undoes a `kScale`.
+struct ChangeFault {
+  enum class Action : std::uint8_t { kRollout, kEvict, kScale, kUpgrade };
+
+  Action action = Action::kRollout;
+  std::vector<NodeId> nodes = {};
+  std::uint32_t replicas = 0;  ///< of kScale; 0: one more than now
+  NextRelease next = {};       ///< of kUpgrade
+};
+using FaultSpec = std::variant<PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault,
+                               DiskFault, CpuFault, TransferFault, MembersFault, MemoryFault, RequestFault,
+                               CommandFault, RemoteFault, ChangeFault>;
 
 /// The part of a cluster that a fault acts on.
 enum class FaultLayer : std::uint8_t {
@@ -165,6 +185,7 @@ enum class FaultLayer : std::uint8_t {
   kMachine,  ///< what a node's program gets from its machine: power, clocks, disk, memory, connections
   kCluster,  ///< leadership and membership: the leader is asked, and no agent has a part in it
   kCommands,
+  kPlatform,  ///< a planned change, in which no agent has a part
 };
 
 /// What a fault does to the processes of its nodes while it is active.
@@ -192,7 +213,7 @@ struct SpecTraits {
 template <class Fault>
 concept NotAskedOfCluster =
     OneOf<Fault, PartitionFault, KillFault, PauseFault, PowerFault, ClockFault, PacketFault, DiskFault,
-          CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
+          CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault, ChangeFault>;
 /// Every node that the fault names, perhaps more than once. Both ends of a link count.
 [[nodiscard]] std::vector<NodeId> nodes_concerned(const FaultSpec& spec);
 /// Those that the fault takes down for as long as it is in force: killed, without power, paused.

@@ -1,5 +1,7 @@
 #include "checkers/simple/fault_times.h"
 
+#include "checkers/simple/platform_ends.h"
+
 #include <algorithm>
 
 namespace ordeal {
@@ -43,6 +45,10 @@ class Reader {
   void follow(std::uint32_t i) {
     const std::string& f = history_.f_text(i);
     if (f == kNodeStopped || f == kNodeServing) return follow_node(i, f == kNodeStopped);
+    if (f == kNodeEnded) {
+      faults_.push_back({{"", f, i, i, i}, false, true, ""});
+      return date_back(faults_.back(), history_.pool().value(history_.value(i)).find("earliest"));
+    }
     if (f == "heal") return end_all(i);
     if (f == "stop") return end(i, "fault", /*all_else=*/true);
     if (f == "resume") return end(i, "pause", /*all_else=*/false);

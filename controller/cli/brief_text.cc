@@ -1,6 +1,7 @@
 #include "controller/cli/brief_text.h"
 
 #include "checkers/anomaly_table.h"
+#include "checkers/detail_members.h"
 #include "checkers/lost_writes.h"
 #include "common/user_text.h"
 #include "controller/cli/terminal.h"
@@ -189,6 +190,8 @@ std::string checks_text(const report::VerdictRecord& verdict) {
     out += fmt::format("{}: {}{}{}\n", terminal_text(finding.checker), to_text(finding.verdict),
                        detail.empty() ? "" : " - ",
                        is_whole ? terminal_text(detail, detail.size()) : brief_sentence(detail));
+    for (const std::string& hint : detail_texts(finding.details, "hints"))
+      out += fmt::format("  hint: {}\n", terminal_text(hint, hint.size()));
     if (finding.verdict == Verdict::kValid && !extent.empty())
       out += fmt::format("  anomalies that this level allows: {}\n", brief_sentence(extent));
   }

@@ -46,7 +46,7 @@ std::string_view runs_words(FaultRuns runs) {
     case FaultRuns::kInSimulator:
       return "in the simulator";
     case FaultRuns::kOnRealNodes:
-    case FaultRuns::kOnAttachedPods:
+    case FaultRuns::kOnPods:
       return "on real nodes";
     case FaultRuns::kNowhere:
       break;

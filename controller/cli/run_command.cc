@@ -44,6 +44,7 @@ Result<Where> find_where(RunCommandOptions& options) {
                                                  : env::find_attachment(options.attach);
   if (!attachment.ok()) return attachment.error();
   env::Place place = *attachment->place;
+  place.may_tidy = !options.dry_run;
   if (place.configure != nullptr) place.configure(place, options.places, attachment->what, /*here=*/false);
   if (Status fit = check_kubernetes_options(options.places, place, !options.attach.empty()); !fit.ok())
     return fit.error();

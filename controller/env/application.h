@@ -36,6 +36,16 @@ struct Component {
   bool uses_tls = false;
 };
 
+/// For what a chart is rendered. It may put any of this into any value.
+struct Rendering {
+  std::string name_space;
+  std::string version = {};              ///< of the cluster; empty: Helm's default
+  std::vector<std::string> apis = {};    ///< of the cluster: "policy/v1", "policy/v1/PodDisruptionBudget"
+  std::optional<NextRelease> next = {};  ///< set: for an upgrade to this
+  /// Helm's flags that lead to the cluster. Set: the chart's `lookup` finds what is installed there.
+  std::optional<std::vector<std::string>> cluster = {};
+};
+
 struct Application {
   std::string environment;  ///< the name of the Place that can start it
   std::vector<Component> components;
@@ -48,8 +58,8 @@ struct Application {
   /// For `leave_out`: what is refused because it serves the machine or the cluster, as a monitor or a proxy
   /// does, and on which nothing depends.
   std::set<std::string> dispensable = {};
-  /// Reads it again for a namespace, whose name a chart may put into any value. Null for a compose file.
-  std::function<Result<Application>(const std::string& name_space)> for_namespace = nullptr;
+  /// Reads it again. Null for a compose file, and in a pod of `--parallel`.
+  std::function<Result<Application>(const Rendering& rendering)> render = nullptr;
   /// Not empty: each run uses this namespace, which somebody else has made, and empties it afterwards.
   std::string lent_namespace = {};
 

@@ -179,6 +179,7 @@ Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan) {
   if (support.is_traced) {
     // A system's own faults need no agent. The environment has accepted them before the nodes started.
     support.runs_commands = true;
+    support.leave_to_platform();
     support.limit_to_traced("the program on " + node_name(node));
     if (const auto problem = support.find_problem(plan))
       return invalid_argument(fmt::format("{} {}", problem->path, problem->message));

@@ -173,7 +173,11 @@ class Cluster {
   [[nodiscard]] virtual std::vector<NodeId> take_finished() { return {}; }
   /// Asks the application's own health checks once, and fills in what Checkup has about them.
   virtual Async<Nothing> check_health(Transport& transport, Checkup& checkup);
-  /// The words that run a command in the node's container. Empty: it has none.
+  /// The address to which the platform's Service sends the load's next request for this node. Empty: the
+  /// node's own. An error: the Service has none.
+  [[nodiscard]] virtual Result<std::string> route(NodeId /*node*/) { return std::string(); }
+  [[nodiscard]] virtual Placement placement() const { return {}; }
+  /// The words that run a command in the node's container, also once that is replaced. Empty: it has none.
   [[nodiscard]] virtual std::vector<std::string> exec_prefix(NodeId /*node*/) const { return {}; }
 
   /// Of nodes that only their own runtime can end and start; null: their agents do it.

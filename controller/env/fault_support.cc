@@ -3,6 +3,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/env/wire/agent_wire.h"
 #include "controller/plan/listed_faults.h"
+#include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/traits.h"
@@ -102,6 +103,13 @@ std::map<std::string, FaultSupport::Kind> FaultSupport::kinds_for_users() const 
   return named;
 }
 
+void FaultSupport::leave_to_platform() {
+  for (const FaultTraits& fault : fault_table()) {
+    if (fault.is_only_for_pods()) kinds[std::string(fault.name)].available = true;
+  }
+  places = Status();
+}
+
 void FaultSupport::limit_to_traced(std::string_view program) {
   for (const auto& [name, limited] : traced) {
     const auto found = kinds.find(name);
@@ -143,8 +151,9 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
   if (spec && is_asked_of_cluster(*spec)) return {};
   const std::string_view carried_out_as = spec ? agents_kind(*spec) : fault;
   const auto kind = kinds.find(carried_out_as);
-  if (kind == kinds.end() && fault_traits(fault).is_only_for_attached_pods())
-    return unsupported("it works only on attached pods, as with --attach deployment/NAME");
+  if (kind == kinds.end() && fault_traits(fault).is_only_for_pods())
+    return unsupported(
+        "it works only on attached pods, as with --attach deployment/NAME, and in the copy of a chart");
   if (kind == kinds.end() || !is_for_real_nodes(fault, shape))
     return unsupported("it is not supported on real nodes");
   if (!kind->second.available) return unsupported(kind->second.detail);
@@ -170,6 +179,8 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
         fmt::format("is {} {}, which cannot be done here, because Ordeal cannot follow file calls: {}",
                     fault->request.fault, fault->request.shape, file_calls.error().message)};
   }
+  if (const auto place = find_place_target(plan); place && !places.ok())
+    return PlanProblem{place->first, fmt::format("is {}, but {}", place->second, places.error().message)};
   for (const auto& [path, request] : listed_faults(plan)) {
     if (request.to.empty() && !request.reject) continue;
     const auto kind = kinds.find(request.to.empty() ? "reject" : "dependency");
@@ -184,7 +195,7 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   leave_out_impossible(fitted);
   return find_problem_of_place(
       fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
-        if (find_fault(fault, shape) == nullptr) {
+        if (find_fault(fault, shape) == nullptr || is_own_fault(plan, fault)) {
           if (runs_commands) return std::nullopt;
           return "faults that system.yaml declares work only with --env local or in the copy of an "
                  "application, and not with --attach";

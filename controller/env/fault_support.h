@@ -23,6 +23,8 @@ struct FaultSupport {
   std::map<std::string, Kind, std::less<>> traced = {};
   bool is_traced = false;      ///< the agent that answered runs beside such a program
   bool runs_commands = false;  ///< the faults that a system declares as commands work here
+  /// Whether the targets `machine` and `zone` work.
+  Status places = Error{ErrorCode::kUnsupported, "only pods have one. Name the nodes instead"};
   /// Whether the agents can listen to the nodes' file calls.
   Status file_calls = Error{ErrorCode::kUnsupported,
                             "it works only on nodes that Ordeal starts, with agents of this version"};
@@ -32,6 +34,8 @@ struct FaultSupport {
   /// `kinds` by the names that a plan uses, without those that only the agents know.
   [[nodiscard]] std::map<std::string, Kind> kinds_for_users() const;
 
+  /// For what an agent has answered: accepts what only the platform does, which was asked before.
+  void leave_to_platform();
   /// Makes `kinds` those of such a program. `program` is its name, for messages.
   void limit_to_traced(std::string_view program);
   /// The same if one of these programs of this machine, each a path or a name in PATH, is such a one.

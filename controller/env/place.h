@@ -105,6 +105,8 @@ struct Place {
   /// starts none.
   std::function<Result<FaultSupport>(const Application&, const std::string& programs)> examine_application =
       nullptr;
+  /// For `configure`: nodes_of may undo what a dead run has left on the user's nodes. A dry run may not.
+  bool may_tidy = false;
 };
 
 }  // namespace ordeal::env

@@ -87,7 +87,10 @@ std::optional<supervisor::ProgramEnd> read_end_record(std::string_view line) {
   if (!record.is_object()) return std::nullopt;
   return supervisor::ProgramEnd{static_cast<int>(os::number_at(record, "/signal")),
                                 static_cast<int>(os::number_at(record, "/exit_code")),
-                                os::flag_at(record, "/finished"), os::flag_at(record, "/restarted")};
+                                os::flag_at(record, "/finished"),
+                                os::flag_at(record, "/restarted"),
+                                os::flag_at(record, "/out_of_memory"),
+                                os::flag_at(record, "/with_container")};
 }
 
 std::optional<supervisor::ProgramEnd> read_end_of_any_release(const std::string& line) {

@@ -76,7 +76,7 @@ std::optional<PlanProblem> resolve_text(const NameTable& names, const NamingText
   const bool is_links = naming.text->find('>') != std::string::npos;
   std::string resolved;
   for (const auto& [word, separator] : split_target(*naming.text)) {
-    const auto found = is_own_name(word) ? names.find(word) : names.end();
+    const auto found = is_own_name(word) || names_place(word) ? names.find(word) : names.end();
     if (is_own_name(word) && found == names.end()) {
       std::vector<std::string_view> known = target_names();
       for (const auto& name : names) known.emplace_back(name.first);
@@ -146,7 +146,9 @@ std::optional<PlanProblem> resolve_names(const std::vector<Replica>& replicas, P
   if (replicas.empty()) return std::nullopt;
   const NameTable names = name_table(replicas);
   for (const NamingText& naming : naming_texts(plan)) {
-    if (!has_own_name(*naming.text)) continue;
+    // A component may be called `machine` or `zone`.
+    const auto is_known = [&](const auto& word) { return names.contains(word.first); };
+    if (!has_own_name(*naming.text) && std::ranges::none_of(split_target(*naming.text), is_known)) continue;
     if (auto problem = resolve_text(names, naming)) return problem;
   }
   for (FaultRequest& request : plan.standing_faults) resolve_remote(replicas, request.to);
@@ -160,7 +162,9 @@ std::optional<PlanProblem> resolve_names(const std::vector<Replica>& replicas, P
 Plan with_example_names(Plan plan) {
   if (!system_kind(plan).has_folder) return plan;
   for (const NamingText& naming : naming_texts(plan)) {
-    if (has_own_name(*naming.text)) *naming.text = naming.example;
+    const auto may_be_own = [](const auto& word) { return names_place(word.first); };
+    if (has_own_name(*naming.text) || std::ranges::any_of(split_target(*naming.text), may_be_own))
+      *naming.text = naming.example;
   }
   return plan;
 }
@@ -176,7 +180,7 @@ std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles, const De
       continue;
     }
     for (const FaultRequest& request : fitting_requests(random, kind, plan.nodes)) {
-      if (names_nodes(request.target)) {
+      if (names_nodes(request.target) || names_place(request.target)) {
         deck.push_back(request);
         continue;
       }

@@ -1,5 +1,8 @@
 #include "controller/plan/listed_faults.h"
 
+#include "controller/plan/system_kind.h"
+#include "nemesis/faults/targets.h"
+
 #include "nemesis/faults/disk.h"
 
 #include <fmt/format.h>
@@ -14,6 +17,24 @@ std::vector<ListedFault> listed_faults(const Plan& plan) {
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i)
     listed.push_back({fmt::format("faults.events[{}]", i), plan.fault_events[i].request});
   return listed;
+}
+
+bool has_changes(const Plan& plan) {
+  std::vector<std::string> kinds = plan.random_faults.value_or(RandomFaults()).kinds;
+  for (const ListedFault& listed : listed_faults(plan)) kinds.push_back(listed.request.fault);
+  return std::ranges::any_of(kinds, [&](const std::string& kind) {
+    return fault_traits(kind).is_change() && !is_own_fault(plan, kind);
+  });
+}
+
+std::optional<std::pair<std::string, std::string>> find_place_target(const Plan& plan) {
+  for (const auto& [path, request] : listed_faults(plan)) {
+    if (names_place(request.target)) return std::pair(path + ".target", request.target);
+  }
+  const std::vector<std::string> targets = plan.random_faults.value_or(RandomFaults()).targets;
+  const auto found = std::ranges::find_if(targets, names_place);
+  if (found == targets.end()) return std::nullopt;
+  return std::pair<std::string, std::string>("faults.random.targets", *found);
 }
 
 bool has_faults(const Plan& plan) {

@@ -20,6 +20,11 @@ struct ListedFault {
 /// Of any kind, random ones too.
 [[nodiscard]] bool has_faults(const Plan& plan);
 
+/// Whether it has one of the platform's own actions, such as a rollout.
+[[nodiscard]] bool has_changes(const Plan& plan);
+/// The first target that is `machine` or `zone`: its path in the plan, and that word.
+[[nodiscard]] std::optional<std::pair<std::string, std::string>> find_place_target(const Plan& plan);
+
 /// The Services that faults name in `to`, each with the path of its fault.
 [[nodiscard]] std::vector<std::pair<std::string, Remote>> listed_services(const Plan& plan);
 

@@ -68,6 +68,10 @@ struct SimPlan {
   friend bool operator==(const SimPlan&, const SimPlan&) = default;
 };
 
+/// Why the platform ends a container, as plans and histories say it.
+inline constexpr const char* kLivenessCause = "liveness";
+inline constexpr const char* kMemoryCause = "memory";
+
 /// Of a scheduled fault.
 inline constexpr Duration kFaultLengthMin = milliseconds(1);
 
@@ -102,6 +106,8 @@ struct SystemPlan {
   std::map<NodeId, Duration> grace_periods = {};
   /// The nodes run already, so the file of an application is not read. By who runs it.
   bool is_attached = false;
+  /// The names of the system's own faults. By system.yaml.
+  std::vector<std::string> own_faults = {};
   /// The system's own faults that stop their nodes. By system.yaml.
   std::vector<std::string> stopping_faults = {};
   /// Those that are meant to last, and so may remove a node from the cluster. By system.yaml.
@@ -144,6 +150,11 @@ struct Plan {
   bool expect_drain = false;  ///< a clean stop must finish the requests that the node has accepted
   /// Of 1,000 requests during a fault that the system can tolerate, at least this many must be served.
   std::uint32_t expect_served = 0;
+  /// Whether a planned change must lose no request. None: only that of a Deployment with several replicas and
+  /// a rolling update must.
+  std::optional<bool> expect_lossless = {};
+  /// For these causes the platform may end a container: kLivenessCause, kMemoryCause.
+  std::vector<std::string> expect_restarts = {};
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

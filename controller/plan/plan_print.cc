@@ -22,6 +22,18 @@ std::string range(Duration low, Duration high) {
   return fmt::format("[{}, {}]", print_duration(low), print_duration(high));
 }
 
+std::string next_release_keys(const NextRelease& next) {
+  std::string text = next.chart.empty() ? "" : ", chart: " + quoted_yaml(next.chart);
+  for (auto [key, paths] : {std::pair("manifests", next.manifests), {"values", next.values}}) {
+    std::ranges::transform(paths, paths.begin(), quoted_yaml);
+    if (!paths.empty()) text += fmt::format(", {}: {}", key, list(paths));
+  }
+  std::vector<std::string> settings;
+  for (const auto& [name, value] : next.settings)
+    settings.push_back(quoted_yaml(name) + ": " + quoted_yaml(value));
+  return settings.empty() ? text : fmt::format("{}, set: {{{}}}", text, fmt::join(settings, ", "));
+}
+
 std::string fault_and_target(const FaultRequest& request) {
   std::string text = "fault: " + request.fault;
   if (!request.shape.empty()) text += ", shape: " + request.shape;
@@ -42,7 +54,7 @@ std::string fault_and_target(const FaultRequest& request) {
   if (!keys.kinds.empty()) text += ", messages: " + list(keys.kinds);
   if (keys.silent) text += ", silent: true";
   if (keys.reply) text += ", reply: true";
-  return text;
+  return text + next_release_keys(request.next);
 }
 
 std::string magnitudes(const FaultRequest& request) {
@@ -224,12 +236,14 @@ std::string print_plan(const Plan& plan) {
   out += faults_part(plan);
   out += node_part(plan);
   out += sim_part(plan.sim);
-  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}{}}}\n",
+  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}{}{}{}}}\n",
                      list(plan.plants), plan.expect_operations, plan.expect_faults,
                      print_duration(plan.expect_recovery),
                      plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "",
                      plan.expect_drain ? ", drain: true" : "",
-                     plan.expect_served > 0 ? fmt::format(", served: {:g}%", plan.expect_served / 10.0) : "");
+                     plan.expect_served > 0 ? fmt::format(", served: {:g}%", plan.expect_served / 10.0) : "",
+                     plan.expect_lossless ? fmt::format(", lossless: {}", *plan.expect_lossless) : "",
+                     plan.expect_restarts.empty() ? "" : ", restarts: " + list(plan.expect_restarts));
   return out;
 }
 

@@ -117,7 +117,7 @@ Status check_request(const FaultRequest& written, const Plan& plan) {
                           (system_kind(plan).has_folder && fault_traits(request.fault).shares_its_name());
   const bool own = may_be_own && request.shape.empty() && request.figures.empty() && request.to.empty() &&
                    !request.reject && request.files.empty() && !request.lasting &&
-                   request.messages == MessageKeys();
+                   request.messages == MessageKeys() && request.next == NextRelease();
   return own ? check_command_fault(request, plan.nodes) : check_fault(request, plan.nodes);
 }
 
@@ -362,6 +362,10 @@ Problem check_expect(const Plan& plan) {
   if ((plan.expect_drain || plan.expect_served > 0) && !system_kind(plan).has_folder)
     return PlanProblem{plan.expect_drain ? "expect.drain" : "expect.served",
                        "can be checked only with an external system. Add --system, or remove it"};
+  for (const std::string& cause : plan.expect_restarts) {
+    if (Problem problem = check_name_known("expect.restarts", cause, {kLivenessCause, kMemoryCause}))
+      return problem;
+  }
   if (has_faults(plan) || plan.expect_faults == 0) return std::nullopt;
   return PlanProblem{"expect.faults",
                      fmt::format("is {}, but the plan has no faults; set it to 0", plan.expect_faults)};

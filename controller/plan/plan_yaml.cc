@@ -210,7 +210,11 @@ std::vector<Field> request_fields(FaultRequest& request) {
       value_field("names", request.messages.names, read_some_names, "hosts"),
       value_field("messages", request.messages.kinds, read_some_names, "kinds of messages"),
       boolean_field("silent", request.messages.silent),
-      boolean_field("reply", request.messages.reply)};
+      boolean_field("reply", request.messages.reply),
+      text_field("chart", request.next.chart),
+      value_field("manifests", request.next.manifests, read_some_names, "files or folders"),
+      value_field("values", request.next.values, read_some_names, "files"),
+      map_field("set", request.next.settings, read_text)};
   for (const Figure& figure : all_figures()) fields.push_back(figure_field(figure, request.figures));
   return fields;
 }
@@ -336,6 +340,11 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
                share_field("", plan.expect_served, 1000).second(member, at);
              }},
             boolean_field("drain", plan.expect_drain),
+            value_field("restarts", plan.expect_restarts, read_some_names, "liveness or memory"),
+            {"lossless",
+             [&](const YamlNode& member, const std::string& at) {
+               boolean_field("", plan.expect_lossless.emplace()).second(member, at);
+             }},
             {"every_node", [&](const YamlNode& member, const std::string& at) {
                boolean_field("", plan.expect_every_node.emplace()).second(member, at);
              }}});

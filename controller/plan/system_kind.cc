@@ -4,6 +4,8 @@
 #include "nemesis/faults/traits.h"
 #include "workloads/catalog.h"
 
+#include <algorithm>
+
 namespace ordeal {
 namespace {
 
@@ -106,6 +108,7 @@ bool is_declarable_name(std::string_view name) {
 }
 
 bool is_own_fault(const Plan& plan, std::string_view name) {
+  if (fault_traits(name).is_change()) return std::ranges::count(plan.system.own_faults, name) > 0;
   return system_kind(plan).has_folder && fault_traits(name).kind == FaultKind::kUnknown &&
          is_declarable_name(name);
 }

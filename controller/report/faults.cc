@@ -77,6 +77,7 @@ void read_targets(const Value& value, FaultRecord& fault) {
   if (const Value* to = value.find("to"); to != nullptr && to->as_string() != nullptr)
     fault.remote = printable(*to->as_string());
   if (const Value* reject = value.find("reject")) fault.reject = *reject == Value(true);
+  if (value.find("place") != nullptr) fault.place = printable(detail_text(value, "place"));
   if (value.find("lasting") != nullptr) fault.lasting = true;
   if (value.find("grace-ns") != nullptr) fault.declares_grace = true;
   if (const Value* node = value.find("node"); node != nullptr) struck.insert(node_of(*node));
@@ -139,6 +140,9 @@ void follow_stop(const Op& op, const std::string& kind, std::vector<FaultRecord>
   if (const Value* exited = op.value.find("exited")) fault->exited = *exited;
   if (op.type == OpType::kOk) {
     fault->ended = bounds_of(op);
+    // The heal of a planned change only waits for it, so the change is active until that is over.
+    if (fault->measured_after.find("outcome") != nullptr && fault->traits().is_change())
+      fault->stop_asked = fault->ended->earliest = fault->ended->latest;
   } else {
     fault->heal_error = op.error;
   }
@@ -310,10 +314,13 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
     return fault.traits().cuts_links ? fmt::format("{} | {}{}", names, fault.remote, manner)
                                      : fmt::format("{} {}→{}", fault.shape, fault.remote, names);
   }
+  if (fault.traits().kind == FaultKind::kUpgrade && fault.measured_after.find("workloads") != nullptr)
+    return "of " + printable(detail_text(fault.measured_after, "workloads"));
   if (fault.cuts.empty()) {
     std::string text = fault.traits().cuts_links ? "" : fault.shape;
     if (!fault.links.empty()) text += (text.empty() ? "" : " ") + list_links(fault.links);
     if (!fault.nodes.empty()) text += (text.empty() ? "" : " ") + node_list_words(fault.nodes);
+    if (!fault.place.empty()) text += " in " + fault.place;
     return text;
   }
   return list_cuts(fault, nodes) + manner;

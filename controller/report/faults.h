@@ -51,6 +51,7 @@ struct FaultRecord {
   NodeId that_node = {};
   Value call = {};          ///< that was held for it
   Value exited = {};        ///< in a round: the last words of each node that it made exit
+  std::string place = {};   ///< the machine or the zone whose nodes it chose; printable
   bool is_restart = false;  ///< the examiner's, which the plan did not ask for
 
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }

@@ -1,5 +1,6 @@
 #include "controller/results/verdict_text.h"
 
+#include "checkers/detail_members.h"
 #include "common/byte_text.h"
 #include "common/user_text.h"
 #include "controller/maelstrom/conclusion.h"
@@ -111,8 +112,11 @@ std::string finding_text(const Finding& finding) {
       finding.checker == maelstrom::kResultsFinding || finding.checker == maelstrom::kProtocolFinding;
   if (!finding.why.empty()) out += " - " + (is_list ? finding.why : on_one_line(finding.why));
   out += '\n';
+  const std::vector<std::string> hints = detail_texts(finding.details, "hints");
+  const bool is_outage = finding.checker == "availability" || !hints.empty();
   for (std::size_t i = 0; i < finding.witnesses.size(); ++i)
-    out += witness_text(finding.witnesses[i], /*told=*/i == 0, finding.checker == "availability");
+    out += witness_text(finding.witnesses[i], /*told=*/i == 0, is_outage);
+  for (const std::string& hint : hints) out += fmt::format("  hint: {}\n", on_one_line(hint));
   return printable(out + anomalies_text(finding) + lost_writes_text(finding));
 }
 

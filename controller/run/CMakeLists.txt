@@ -10,7 +10,7 @@ ordeal_library(run
           holder_link.cc parts.cc read_back.cc readiness.cc recovery.cc recovery_requests.cc replica_log.cc
           fault_triggers.cc rounds.cc run_excuses.cc run_loop.cc run_operations.cc run_phase.cc
           standing_faults.cc tally.cc visits.cc
-          backlog.cc baseline.cc disk_restarts.cc examiner_part.cc fault_restarts.cc quiescence.cc random_rounds.cc served_share.cc
+          backlog.cc baseline.cc disk_restarts.cc examiner_part.cc fault_places.cc fault_restarts.cc quiescence.cc random_rounds.cc served_share.cc
           command_watch.cc footprints.cc mark_counts.cc test_runs.cc
   DEPS ordeal::plan ordeal::simple_checkers ordeal::clients
   PRIVATE_DEPS ordeal::checker_driver ordeal::formats)

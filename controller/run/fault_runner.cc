@@ -192,9 +192,10 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
       apply_to_clients(waiting.due, cluster, now, output);
       continue;
     }
-    Result<FaultSpec> spec = choose(waiting.due, cluster);
+    Value::Map marks;
+    Result<FaultSpec> spec = choose(waiting.due, cluster, marks);
     if (spec.ok()) {
-      apply(waiting.due, std::move(spec).value(), now, output);
+      apply(waiting.due, std::move(spec).value(), now, output, std::move(marks));
     } else if (now >= waiting.give_up || spec.error().code != ErrorCode::kUnavailable) {
       record_skipped(waiting.due, spec.error().message, now, output);
     } else {
@@ -209,17 +210,25 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
   waiting_ = std::move(still);
 }
 
-Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) {
+Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster, Value::Map& marks) {
   // A node that has started is up, though the removal of its kill is not over yet.
   cluster.down =
       down(due.trigger == NodeEventKind::kNodeStarted || due.hold != 0, !damages_files(due.request));
   cluster.down.insert(cluster.down.end(), crashed_.begin(), crashed_.end());
+  const bool has_place = names_place(due.request.target);
+  if (has_place) {
+    const Result<std::string> place = choose_place(due.request, cluster);
+    if (!place.ok()) return place.error();
+    marks.emplace("place", *place);
+  }
   Result<FaultRequest> request =
-      due.request.role.empty() ? due.request
-                               : aim_at_role(due.request, system_.roles.at(due.request.role), cluster, rng_);
+      due.request.role.empty() || has_place
+          ? due.request
+          : aim_at_role(due.request, system_.roles.at(due.request.role), cluster, rng_);
   if (request.ok() && due.event != 0) request = with_named_node(*std::move(request), cluster);
   if (!request.ok()) return request.error();
-  const Fault* policy = find_fault(request->fault, request->shape);
+  const bool is_own = request->shape.empty() && std::ranges::count(system_.own_faults, request->fault) > 0;
+  const Fault* policy = is_own ? nullptr : find_fault(request->fault, request->shape);
   Result<FaultSpec> spec = policy != nullptr ? policy->choose(*request, cluster, rng_)
                                              : choose_command_fault(*request, cluster, rng_);
   if (!spec.ok()) return spec;
@@ -228,6 +237,7 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster) 
   if (auto* command = std::get_if<CommandFault>(&*spec))
     command->stops = std::ranges::count(system_.stopping_faults, request->fault) > 0;
   if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean) set_grace(*kill);
+  if (auto* change = std::get_if<ChangeFault>(&*spec)) widen_to_components(*change);
   return spec;
 }
 
@@ -242,6 +252,9 @@ void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, 
   }
   if (const auto* memory = std::get_if<MemoryFault>(&spec)) {
     for (const NodeId node : memory->nodes) dying_until_[node] = std::nullopt;
+  }
+  if (traits_of(spec).fate == NodeFate::kStopped) {
+    for (const NodeId node : nodes_down(spec)) untold_ends_.insert(node);
   }
   Value described = to_value(spec);
   Active fault;
@@ -299,7 +312,9 @@ void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput
   } else {
     fault.request = ask(RemoveFault{id}, output);
   }
-  fault.deadline = now + kRequestTimeout;
+  // The environment gives a change up when it makes no progress.
+  const bool is_change = traits_of(fault.spec).layer == FaultLayer::kPlatform;
+  fault.deadline = now + (is_change ? kLongerThanAnyLoad : kRequestTimeout);
 }
 
 void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,
@@ -408,6 +423,7 @@ void FaultRunner::end(FaultId id, MonotonicTime now) {
       if (dying_until_.contains(node)) dying_until_[node] = now + kTimeToDie;
     }
   }
+  release(it->second.spec, now);
   if (it->second.due.random) schedule_->random_ended(now - schedule_start_);
   active_.erase(it);
 }

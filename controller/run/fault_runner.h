@@ -77,6 +77,14 @@ class FaultRunner {
   void happened(const NodeEvent& event, MonotonicTime now, RunOutput& output);
   void result(const EnvironmentResult& result, MonotonicTime now, RunOutput& output);
 
+  void place(Placement placement) { placement_ = std::move(placement); }
+  /// A planned change is under way. Only the platform can end it.
+  [[nodiscard]] bool is_changing() const;
+  /// Whether a fault has killed, paused or throttled the node at some time from `since` on.
+  [[nodiscard]] bool has_held(NodeId node, MonotonicTime since) const;
+  /// True once for each fault that stopped the node and was healed after `since`, unless its end was told.
+  [[nodiscard]] bool take_untold_end(NodeId node, MonotonicTime since);
+
   /// Later faults leave the node out, unless the heal of a fault is going to start it.
   void crashed(NodeId node);
   [[nodiscard]] bool has_crashed(NodeId node) const { return crashed_.contains(node); }
@@ -157,7 +165,12 @@ class FaultRunner {
   [[nodiscard]] Result<FaultRequest> with_named_node(FaultRequest request, const ClusterView& cluster);
 
   void try_waiting(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
-  [[nodiscard]] Result<FaultSpec> choose(const DueFault& due, ClusterView cluster);
+  [[nodiscard]] Result<FaultSpec> choose(const DueFault& due, ClusterView cluster, Value::Map& marks);
+  // The platform: fault_places.cc.
+  /// Picks the machine or the zone, and gives its name.
+  [[nodiscard]] Result<std::string> choose_place(const FaultRequest& request, ClusterView& cluster);
+  void widen_to_components(ChangeFault& change) const;
+  void release(const FaultSpec& spec, MonotonicTime now);
   [[nodiscard]] bool awaits_reads(const Active& fault) const;
   void apply(const DueFault& due, FaultSpec spec, MonotonicTime now, RunOutput& output,
              Value::Map marks = {});
@@ -224,6 +237,9 @@ class FaultRunner {
   std::set<NodeId> unread_;
   /// Of the processes that have met a memory fault. None: it is still active.
   std::map<NodeId, std::optional<MonotonicTime>> dying_until_;
+  Placement placement_;
+  std::map<NodeId, MonotonicTime> released_;  ///< from the latest fault that killed, paused or throttled it
+  std::set<NodeId> untold_ends_;              ///< a fault has stopped them, and no NodeDeath has said so yet
   std::vector<std::string> missed_;
   Value::List downtimes_;  ///< that the history does not have yet
   Counts counts_;

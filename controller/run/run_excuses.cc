@@ -1,6 +1,7 @@
 // Rule 5 of the verdict: which exits of a node a fault excuses, and for how long.
 
 #include "checkers/simple/fault_times.h"
+#include "checkers/simple/platform_ends.h"
 #include "controller/run/run_state.h"
 
 #include <fmt/format.h>
@@ -12,8 +13,13 @@ namespace ordeal {
 
 /// Kills that the plan asked for are told by their fault.
 void RunLoop::State::on(const NodeDeath& death) {
+  if (!death.cause.empty()) return record_platform_end(death);
   const bool is_lost = death.outside && death.node == troubled;
-  if (death.outside && !is_lost && faults.may_have_killed(death.node)) return;
+  // The news may come only after the heal.
+  const bool was_stopped = faults.take_untold_end(death.node, now.monotonic - death.lead);
+  if (death.outside && !is_lost &&
+      (faults.may_have_killed(death.node) || (was_stopped && death.lead > Duration())))
+    return;
   const bool is_damaged = faults.has_damaged(death.node) || stopped_nodes.contains(death.node);
   if (!death.outside && is_damaged && !death.bad_access) return stop_at_damage(death);
   // A program that is refused memory may use the null pointer, but no error of a disk leads to that.
@@ -73,6 +79,19 @@ void RunLoop::State::record_excused_exit(const NodeDeath& death) {
   recorder.append(std::move(op), now.monotonic, *output);
   output->notes.push_back(
       fmt::format("{} exited with {}, which its fault excuses", node_name(death.node), death.how));
+}
+
+/// verdict/platform.cc judges it.
+void RunLoop::State::record_platform_end(const NodeDeath& death) {
+  const MonotonicTime earliest = now.monotonic - death.lead;
+  Value::Map value{{"node", node_name(death.node)},
+                   {"cause", death.cause},
+                   {"earliest", std::max(Duration(), recorder.since_start(earliest)).ns()}};
+  if (faults.has_held(death.node, earliest)) value.emplace("excused", true);
+  Op op = make_op(kNemesisProcess, kNodeEnded, {}, std::move(value));
+  op.error = death.how;
+  recorder.append(std::move(op), now.monotonic, *output);
+  output->notes.push_back(fmt::format("{} was ended by {}", node_name(death.node), death.how));
 }
 
 void RunLoop::State::stop_at_damage(const NodeDeath& death) {

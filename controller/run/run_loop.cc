@@ -234,7 +234,9 @@ MonotonicTime RunLoop::State::load_limit() const {
 
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
-  if (stopped_at_violation || stops_at_crash() || has_lost_node || now.monotonic >= load_limit() ||
+  // A planned change that went on without the load would look harmless.
+  const bool is_over = now.monotonic >= load_limit() && !faults.is_changing();
+  if (stopped_at_violation || stops_at_crash() || has_lost_node || is_over ||
       (random_rounds && !random_rounds->run_due(now, load_start, *output)) ||
       (!rounds.empty() && !rounds.run_due(now.monotonic, load_start, *output))) {
     begin_healing();
@@ -379,7 +381,7 @@ MonotonicTime RunLoop::State::next_wake() const {
   if (phase == RunPhase::kStarting) consider(standing.next_due());
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
-  if (phase == RunPhase::kLoad) consider(load_limit());
+  if (phase == RunPhase::kLoad && now.monotonic < load_limit()) consider(load_limit());
   if (phase == RunPhase::kLoad && !load_held) {
     if (const auto* schedule = workload->schedule()) {
       if (next_scheduled < schedule->size()) consider(load_start + (*schedule)[next_scheduled].at);

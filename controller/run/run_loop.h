@@ -59,6 +59,9 @@ struct NodeDeath {
   std::string words;        ///< the last that it said
   bool outside = false;     ///< it was told to end, by a signal that no program sends itself
   bool bad_access = false;  ///< SIGSEGV or SIGBUS, by which no program ends on purpose
+  /// Not empty: the platform ended the container, and starts it again. kLivenessCause or kMemoryCause.
+  std::string cause = {};
+  Duration lead = {};  ///< what ended it may have happened this much earlier
 };
 /// What the platform and the agents say of an application. It answers a CheckupRequest.
 struct Checkup {
@@ -73,10 +76,16 @@ struct Checkup {
 struct MachineBusy {
   Duration length;
 };
+/// Where the nodes run: for `machine` and for `zone`, the nodes by its name. Sent when it changes.
+struct Placement {
+  std::map<std::string, Roles> places;
+
+  friend bool operator==(const Placement&, const Placement&) = default;
+};
 /// Time has passed.
 struct Wake {};
 using RunInput = std::variant<Wake, CallReply, CallClosed, EnvironmentResult, NodeObservation, NodeEvent,
-                              Trouble, NodeDeath, Checkup, MachineBusy, Interrupt>;
+                              Trouble, NodeDeath, Checkup, MachineBusy, Placement, Interrupt>;
 
 // --- What the driver does ---
 
@@ -86,6 +95,8 @@ struct Call {
   std::string method;
   std::string target;
   Bytes body;
+  bool of_examiner = false;  ///< it is meant for this very node, so no Service may send it to another
+  std::string address = {};  ///< set by the driver if it goes elsewhere than to the node's own address
 };
 struct CheckupRequest {
   bool connections = false;

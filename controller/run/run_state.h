@@ -44,11 +44,13 @@ struct RunLoop::State {
   void on(const NodeDeath& death);
   void on(const Checkup& checkup) { examiner.health().take(checkup, now.monotonic, *output); }
   void on(const MachineBusy& busy) { note_stall(busy.length); }
+  void on(const Placement& placement) { faults.place(placement); }
   void on(const Interrupt&);
 
   void note_stall(Duration length);
   [[nodiscard]] bool may_exit_late(NodeId node);
   void record_excused_exit(const NodeDeath& death);
+  void record_platform_end(const NodeDeath& death);
 
   // Damaged files.
   void stop_at_damage(const NodeDeath& death);

@@ -48,6 +48,10 @@ Role role_of_kind(FaultKind kind) {
     case FaultKind::kMembers:
     case FaultKind::kDeletePod:
     case FaultKind::kRequest:
+    case FaultKind::kRollout:
+    case FaultKind::kEvict:
+    case FaultKind::kScale:
+    case FaultKind::kUpgrade:
     case FaultKind::kUnknown:
       break;
   }

@@ -117,7 +117,10 @@ void find_repertoire(const env::SearchScope& declared, Setting& setting) {
   RandomFaults random = *default_plan().random_faults;
   random.targets = {"leader", "follower", "one", "majority", "all"};
   std::set<std::string> kinds;
-  for (const FaultTraits& kind : fault_table()) kinds.emplace(kind.name);
+  for (const FaultTraits& kind : fault_table()) {
+    // To replace a pod takes longer than a whole round of a search.
+    if (!kind.is_only_for_pods()) kinds.emplace(kind.name);
+  }
   for (const auto& [name, target] : declared.own_faults) {
     kinds.insert(name);
     if (!target.empty() || fault_traits(name).shares_its_name()) random.own_targets[name] = target;
@@ -131,7 +134,7 @@ void find_repertoire(const env::SearchScope& declared, Setting& setting) {
       event.round = 1;
       const Job job{0, true, base, {{{event}}}};
       if (!check_plan(job.plan()).ok()) continue;
-      applies = !fault_traits(kind).is_only_for_attached_pods();
+      applies = true;
       if (!scope.allows(job)) continue;
       works = true;
       scope.repertoire.requests.push_back(request);

@@ -20,7 +20,8 @@ constexpr const char* kGivenUp = "taken away before a leader agreed";
 
 /// Settings::read refuses plans with these.
 template <class Fault>
-concept NotSimulated = OneOf<Fault, CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault>;
+concept NotSimulated =
+    OneOf<Fault, CpuFault, MemoryFault, RequestFault, CommandFault, RemoteFault, ChangeFault>;
 
 /// A link that is only as good as a PacketFault leaves it.
 Weather worsened(Weather weather, const PacketFault& fault) {

@@ -73,6 +73,9 @@ Status check_simulated(const Plan& plan) {
     if (!fault_traits(request.fault).shape(request.shape).is_simulated())
       return refuse(listed.path + ".fault", request.fault, request.shape);
   }
+  if (const auto place = find_place_target(plan))
+    return invalid_argument(
+        fmt::format("{} is {}, which only pods have. Name the nodes instead", place->first, place->second));
   if (const auto fault = find_file_call_fault(plan))
     return refuse(fault->path + ".fault", fault->request.fault, "with `files`, `share` or `calls`");
   if (!plan.random_faults) return {};

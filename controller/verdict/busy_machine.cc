@@ -10,6 +10,15 @@
 
 namespace ordeal::verdict {
 
+void blame_stall(const std::string& what, Decision& decision) {
+  if (std::ranges::count(decision.vacuous, kStalled, &VacuousReason::code) > 0) return;
+  decision.vacuous.emplace(
+      decision.vacuous.begin(), kStalled,
+      fmt::format(
+          "Ordeal itself was stalled, which may be why {}. Repeat the run on a machine that is less busy",
+          what));
+}
+
 void excuse_outages(const RoundFacts& facts, Decision& decision) {
   const HistoryTable& history = facts.history;
   const auto blame_once = [&](std::string_view code, std::string text) {
@@ -40,11 +49,7 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
                             witness.anomaly == "work-not-recovered";
     const Duration from = history.time(shown_at(witness)) - (looks_back ? limit : Duration());
     if (!stalls.disturb(from, from + limit)) return false;
-    blame_once(
-        kStalled,
-        fmt::format(
-            "Ordeal itself was stalled, which may be why {}. Repeat the run on a machine that is less busy",
-            witness.summary));
+    blame_stall(witness.summary, decision);
     return true;
   };
   for (auto finding = decision.findings.begin(); finding != decision.findings.end();) {

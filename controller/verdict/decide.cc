@@ -95,7 +95,12 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
     if (!plan->maelstrom && evidence.info.environment != "sim")
       judge_shares(facts.emplace(RoundFacts{*plan, history, evidence.info}), decision);
   }
-  if (facts) judge_commands(*facts, decision);
+  if (facts) {
+    judge_commands(*facts, decision);
+    judge_changes(*facts, decision);
+    judge_placement(*facts, decision);
+    judge_platform_ends(*facts, decision);
+  }
   if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
   decision.agreement = check_agreement(summary, decision.findings);
   if (auto live = live_finding(summary, decision.findings)) decision.findings.push_back(*std::move(live));

@@ -51,8 +51,9 @@ struct Decision {
   std::vector<VacuousReason> vacuous;
   std::vector<Unchecked> unchecked;  ///< without those of the findings
   std::vector<report::RoundResult> rounds;
-  bool beyond_promise = false;  ///< the plan exceeds what the system guarantees to survive
-  Status agreement;             ///< an error if the load saw a violation that every checker denies
+  std::vector<Duration> stalled = {};  ///< when something went wrong that a stall of Ordeal may explain
+  bool beyond_promise = false;         ///< the plan exceeds what the system guarantees to survive
+  Status agreement;                    ///< an error if the load saw a violation that every checker denies
 };
 
 /// `plan` may be null unless the run is real or simulated. Requires: history.check_well_formed().

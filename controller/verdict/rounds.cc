@@ -2,6 +2,7 @@
 
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/finding_builder.h"
+#include "checkers/simple/platform_ends.h"
 #include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
@@ -34,6 +35,10 @@ class RoundTable {
     }
     measure_recoveries();
     count_exits();
+    for (const Duration time : decision.stalled) {
+      if (RoundResult* round = round_at(time))
+        lower(*round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
+    }
     // The examiner's last checks belong to the last round.
     if (!rounds_.empty() && !decision.vacuous.empty())
       lower(rounds_.back(), RoundOutcome::kInconclusive, "the run is vacuous");
@@ -177,8 +182,9 @@ class RoundTable {
 
   void count_exits() {
     using Fate = std::pair<std::string_view, std::string>;
-    for (const Fate& fate : {Fate("crash", "crashed"), Fate(kNodeRestarted, "restarted"),
-                             Fate(kNodeExited, "excused"), Fate(kNodeStopped, "excused")}) {
+    for (const Fate& fate :
+         {Fate("crash", "crashed"), Fate(kNodeRestarted, "restarted"), Fate(kNodeEnded, "restarted"),
+          Fate(kNodeExited, "excused"), Fate(kNodeStopped, "excused")}) {
       for (const std::size_t line : nemesis_lines(history_, fate.first)) {
         RoundResult* round = round_at(history_.time(line));
         if (round == nullptr) continue;

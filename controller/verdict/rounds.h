@@ -23,7 +23,22 @@ inline constexpr std::string_view kSharesChecker = "served";
 /// Judges the examiner's share probes, and expect.served.
 void judge_shares(const RoundFacts& facts, Decision& decision);
 
+// planned_changes.cc
+/// A planned change must end, and that of a replicated Deployment must lose no request.
+void judge_changes(const RoundFacts& facts, Decision& decision);
+/// Shows the outage after a fault at a machine or a zone that had all replicas of a component.
+void judge_placement(const RoundFacts& facts, Decision& decision);
+
+/// Adds a violation to the finding. `hint` names the setting that usually causes it.
+void add_hinted(Witness witness, const std::string& hint, Finding& finding);
+
+// platform_ends.cc
+/// A container that a liveness probe or its memory limit ends has crashed.
+void judge_platform_ends(const RoundFacts& facts, Decision& decision);
+
 // busy_machine.cc
+/// Makes the run vacuous, once. `what` completes "... which may be why".
+void blame_stall(const std::string& what, Decision& decision);
 /// An outage proves nothing without a baseline, or while Ordeal itself was stalled.
 void excuse_outages(const RoundFacts& facts, Decision& decision);
 

@@ -101,7 +101,8 @@ class Running {
   Running(const Options& options, std::string token, const Capabilities& capabilities, Metrics& metrics,
           Mechanisms& mechanisms, FileCallListener& calls, Guardian guardian)
       : service_(mechanisms, std::move(guardian), UndoFile(options.state), metrics),
-        probes_(io_, options.peers, options.node, options.probe_port, metrics),
+        probes_(io_, options.peers, options.is_unnamed ? options.peers.begin()->first : options.node,
+                options.probe_port, metrics),
         routes_(
             options, service_, mechanisms, calls, probes_, metrics, capabilities,
             [this](std::function<void()> work) { on_worker(std::move(work)); },

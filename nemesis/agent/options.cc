@@ -33,7 +33,7 @@ Status complete(Options& options, const std::string& node, const std::vector<std
   if (options.node == kNoNode)
     return invalid_argument(
         fmt::format("--node {}: a node name must be 1 to 253 characters from A-Z a-z 0-9 . _ -", node));
-  if (options.peers.count(options.node) == 0)
+  if (options.is_unnamed ? options.peers.empty() : options.peers.count(options.node) == 0)
     return invalid_argument(
         fmt::format("--peer must list every member, including this node. {} is missing", node));
   return {};
@@ -56,6 +56,9 @@ void add_network_options(CLI::App& app, Options& options) {
                                 "for as long as its network namespace exists.");
   app.add_option("--allow", options.allowed,
                  "Also let the node connect to this address or host. May be repeated.")
+      ->needs(confines);
+  app.add_flag("--unnamed", options.is_unnamed,
+               "Learn from the controller which of the peers this node is, and what it may connect to.")
       ->needs(confines);
   app.add_option("--probe-port", options.probe_port,
                  "Use this UDP port for probes. It must be the same on every node.")

@@ -26,6 +26,7 @@ struct Options {
   bool open_metrics = false;  ///< GET /metrics needs no token
   std::string ready_file;     ///< made by POST /ready; empty: none
   Peers peers;
+  bool is_unnamed = false;           ///< `node` is none of the peers. PUT /copy says which one this is
   bool confines = false;             ///< the node may connect only to its peers and to `allowed`
   std::vector<std::string> allowed;  ///< addresses and host names, as parse_remote takes them
   std::set<NodeId> clients;          ///< those peers that are clients of the system

@@ -86,7 +86,7 @@ class ProbePort::Impl {
         table_(peers_, self) {}
 
   Status open();
-  Status set_peers(Peers peers);
+  Status set_peers(Peers peers, NodeId self);
   [[nodiscard]] const Peers& peers() const { return peers_; }
   Arrivals emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding);
   void collect(std::uint64_t nonce, Expectation expectation, Collected collected);
@@ -120,8 +120,9 @@ Status ProbePort::Impl::open() {
   return {};
 }
 
-Status ProbePort::Impl::set_peers(Peers peers) {
-  const bool moved = peers.at(self_) != peers_.at(self_);
+Status ProbePort::Impl::set_peers(Peers peers, NodeId self) {
+  const bool moved = peers.at(self) != peers_.at(self_);
+  self_ = self;
   peers_ = std::move(peers);
   table_.set_peers(peers_, self_);
   if (!moved) return {};
@@ -274,8 +275,8 @@ ProbePort::~ProbePort() = default;
 Status ProbePort::open() {
   return impl_->open();
 }
-Status ProbePort::set_peers(Peers peers) {
-  return impl_->set_peers(std::move(peers));
+Status ProbePort::set_peers(Peers peers, NodeId self) {
+  return impl_->set_peers(std::move(peers), self);
 }
 const Peers& ProbePort::peers() const {
   return impl_->peers();

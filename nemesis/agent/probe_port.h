@@ -35,7 +35,7 @@ class ProbePort {
   /// Binds one socket for each family in which this node has an address, and starts to receive.
   [[nodiscard]] Status open();
   /// The same members with other addresses. Binds anew when this node's have changed.
-  [[nodiscard]] Status set_peers(Peers peers);
+  [[nodiscard]] Status set_peers(Peers peers, NodeId self);
   [[nodiscard]] const Peers& peers() const;
 
   /// Sends `count` datagrams to every peer in every family, each with so much padding. Gives how many left

@@ -1,6 +1,7 @@
 #include "nemesis/agent/routes.h"
 
 #include "nemesis/agent/confinement.h"
+#include "nemesis/agent/json.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/remotes/look_up.h"
 #include "nemesis/agent/sockets.h"
@@ -93,7 +94,7 @@ Routes::Routes(const Options& options, Service& service, const Mechanisms& mecha
       on_worker_(std::move(on_worker)),
       end_(std::move(end)) {
   for (const auto& [node, addresses] : options.peers) {
-    if (node != options.node) others_.insert(node);
+    if (node != options.node && !options.is_unnamed) others_.insert(node);
   }
 }
 
@@ -112,6 +113,7 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   if (target == "/lease") return lease(request, reply);
   if (target == "/probe") return probe(request, reply);
   if (target == "/peers") return peers(request, reply);
+  if (target == "/copy" && options_.is_unnamed) return copy(request, reply);
   if (target == "/ready") return ready(request, reply);
   if (target == "/sync") return sync(request, reply);
   if (target == "/file-calls") return file_calls(request, reply);
@@ -133,7 +135,7 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   if (target == "/quit") return quit(request, reply);
   if (target == "/node") {
     if (request.method != "GET") return reply(not_allowed(request, "GET"));
-    return reply(ok(fmt::format(R"({{"node":"{}"}})", member_name(options_.node))));
+    return reply(ok(fmt::format(R"({{"node":"{}"}})", member_name(self_))));
   }
   if (target == "/capabilities") {
     if (request.method != "GET") return reply(not_allowed(request, "GET"));
@@ -242,12 +244,42 @@ void Routes::peers(const HttpRequest& request, const HttpServer::Reply& reply) {
   if (request.method != "PUT") return reply(not_allowed(request, "GET, PUT"));
   const auto parsed = parse_peers(request.body, options_.peers);
   if (!parsed) return reply(failure(parsed.error()));
-  if (Status bound = probes_.set_peers(*parsed); !bound) return reply(failure(bound.error()));
+  if (!parsed->contains(self_)) return reply(failure({ErrorCode::kUnavailable, "this node has no name yet"}));
+  others_.clear();
+  for (const auto& [node, addresses] : *parsed) {
+    if (node != self_) others_.insert(node);
+  }
+  if (Status bound = probes_.set_peers(*parsed, self_); !bound) return reply(failure(bound.error()));
   answer(
-      [this, members = *parsed] {
-        Status done = confine(options_, members);
-        if (done) done = service_.set_peers(members);
+      [this, members = *parsed, self = self_] {
+        Status done = options_.is_unnamed ? Status() : confine(options_, members);
+        // To the mechanisms of an unnamed agent, every member is another node.
+        Peers others = members;
+        if (options_.is_unnamed) others.at(self) = {};
+        if (done) done = service_.set_peers(others);
         return done ? ok(peers_body(members)) : failure(done.error());
+      },
+      reply);
+}
+
+void Routes::copy(const HttpRequest& request, const HttpServer::Reply& reply) {
+  if (request.method != "PUT") return reply(not_allowed(request, "PUT"));
+  auto body = JsonObject::parse(request.body);
+  if (!body) return reply(failure(body.error()));
+  const auto addresses = body->texts("addresses");
+  if (!addresses) return reply(failure(addresses.error()));
+  const auto node = body->has("node") ? body->text("node") : member_name(self_);
+  if (!node) return reply(failure(node.error()));
+  if (Status known = body->finish(); !known) return reply(failure(known.error()));
+  if (body->has("node") && !options_.peers.contains(member_id(*node)))
+    return reply(failure(invalid_argument("node must be one of the peers")));
+  self_ = member_id(*node);
+  Options wider = options_;
+  wider.allowed.insert(wider.allowed.end(), addresses->begin(), addresses->end());
+  answer(
+      [wider] {
+        const Status done = confine(wider, {});
+        return done ? ok("{}") : failure(done.error());
       },
       reply);
 }
@@ -288,15 +320,16 @@ void Routes::file_calls(const HttpRequest& request, const HttpServer::Reply& rep
 void Routes::connections(const HttpRequest& request, const HttpServer::Reply& reply) {
   if (request.method != "GET") return reply(not_allowed(request, "GET"));
   answer(
-      [this, members = probes_.peers()] {
+      [members = probes_.peers(),
+       self = options_.peers.contains(self_) ? self_ : options_.peers.begin()->first] {
         const std::vector<SocketEntry> sockets = read_sockets();
-        const PeerConnections found = count_peer_connections(sockets, members, options_.node);
+        const PeerConnections found = count_peer_connections(sockets, members, self);
         const Partners partners = find_partners(sockets);
         boost::json::object body{
             {"connections", found.open},
             {"callers", boost::json::array(partners.callers.begin(), partners.callers.end())},
             {"callees", boost::json::array(partners.callees.begin(), partners.callees.end())},
-            {"addresses", interface_addresses(members.at(options_.node))}};
+            {"addresses", interface_addresses(members.at(self))}};
         if (found.last_closed) body["last_closed_ms"] = found.last_closed->ms();
         return ok(boost::json::serialize(body));
       },

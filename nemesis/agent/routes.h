@@ -39,6 +39,7 @@ class Routes {
   void lease(const HttpRequest& request, const HttpServer::Reply& reply);
   void probe(const HttpRequest& request, const HttpServer::Reply& reply);
   void peers(const HttpRequest& request, const HttpServer::Reply& reply);
+  void copy(const HttpRequest& request, const HttpServer::Reply& reply);
   void ready(const HttpRequest& request, const HttpServer::Reply& reply);
   void sync(const HttpRequest& request, const HttpServer::Reply& reply);
   void file_calls(const HttpRequest& request, const HttpServer::Reply& reply);
@@ -57,6 +58,7 @@ class Routes {
   Metrics& metrics_;
   const Capabilities& capabilities_;
   std::set<NodeId> others_;
+  NodeId self_ = options_.node;  ///< of the I/O thread; PUT /copy changes it
   OnWorker on_worker_;
   std::function<void()> end_;
 };

@@ -1,5 +1,6 @@
 #include "nemesis/faults/catalog.h"
 
+#include "nemesis/faults/change.h"
 #include "nemesis/faults/client.h"
 #include "nemesis/faults/clock.h"
 #include "nemesis/faults/cpu.h"
@@ -44,10 +45,14 @@ const std::array<const Fault*, kFaultKindCount>& all_faults() {
   static const DeletePod delete_pod;
   static const Request request;
   static const Dns dns;
+  static const Change rollout(FaultKind::kRollout, ChangeFault::Action::kRollout);
+  static const Change evict(FaultKind::kEvict, ChangeFault::Action::kEvict);
+  static const Change scale(FaultKind::kScale, ChangeFault::Action::kScale);
+  static const Change upgrade(FaultKind::kUpgrade, ChangeFault::Action::kUpgrade);
   // The size is deduced, so a kind without a policy does not match the return type.
-  static const auto all =
-      std::to_array<const Fault*>({&partition, &kill, &pause, &power, &clock, &packets, &disk, &cpu, &gray,
-                                   &transfer, &members, &shutdown, &memory, &delete_pod, &request, &dns});
+  static const auto all = std::to_array<const Fault*>(
+      {&partition, &kill,     &pause,  &power,      &clock,   &packets, &disk,    &cpu,   &gray,  &transfer,
+       &members,   &shutdown, &memory, &delete_pod, &request, &dns,     &rollout, &evict, &scale, &upgrade});
   return all;
 }
 
@@ -67,7 +72,8 @@ const Fault* find_fault(std::string_view name) {
 }
 
 const Fault* find_fault(std::string_view name, std::string_view shape) {
-  return shape.empty() && fault_traits(name).shares_its_name() ? nullptr : find_fault(name);
+  const FaultTraits& traits = fault_traits(name);
+  return shape.empty() && traits.shares_its_name() && !traits.is_change() ? nullptr : find_fault(name);
 }
 
 std::vector<std::string_view> shapes_drawn(FaultKind kind) {
@@ -97,6 +103,8 @@ Status check_fault(const FaultRequest& request, std::uint32_t nodes) {
     if (Status remote = check_to_and_reject(request, nodes); !remote.ok()) return remote;
     if (Status files = check_files_and_lasting(request); !files.ok()) return files;
     if (Status keys = check_message_keys(request); !keys.ok()) return keys;
+    if (request.next != NextRelease() && fault->kind() != FaultKind::kUpgrade)
+      return invalid_argument("only upgrade takes `chart`, `manifests`, `values` and `set`");
     if (!targets_clients(request.target)) return fault->check(request, nodes);
     const auto of_client = make_client_fault(request, nodes);
     return of_client.ok() ? Status() : of_client.error();

@@ -1,6 +1,6 @@
 #pragma once
 // DeletePod: the target's pod is deleted, as `kubectl delete pod` does it, and its controller makes another.
-// The node is back when the fault is removed and the new pod runs. Only for attached Kubernetes pods.
+// The node is back when the fault is removed and the new pod runs. Only for Kubernetes pods.
 
 #include "nemesis/faults/fault.h"
 

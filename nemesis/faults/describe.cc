@@ -129,6 +129,11 @@ struct Describe {
     return fmt::format("requests to {}: {}% reset", names(fault.nodes), fault.share);
   }
   std::string operator()(const CommandFault& fault) const { return fault.name + " " + names(fault.nodes); }
+  std::string operator()(const ChangeFault& fault) const {
+    if (fault.action == ChangeFault::Action::kUpgrade) return "upgrade";
+    return fmt::format("{} {}{}", fault_kind(fault), names(fault.nodes),
+                       fault.replicas == 0 ? "" : fmt::format(" to {}", fault.replicas));
+  }
   std::string operator()(const TransferFault& fault) const {
     return "transfer to " + node_name(fault.target);
   }

@@ -21,6 +21,7 @@ struct ClusterView {
   std::vector<NodeId> nodes;  ///< all members, in order
   NodeId leader;              ///< by the highest term seen among reachable nodes; kNoNode when unknown
   std::vector<NodeId> down;   ///< killed or paused just now by faults in force
+  std::vector<NodeId> together = {};  ///< what the target `machine` or `zone` means for this choice
 };
 
 /// A fault as a plan asks for it.
@@ -35,6 +36,7 @@ struct FaultRequest {
   bool lasting = false;                 ///< flipped bits are not put back
   std::string role = {};                ///< the target is chosen among the nodes of this role (targets.h)
   MessageKeys messages = {};
+  NextRelease next = {};  ///< of an upgrade
 
   friend bool operator==(const FaultRequest&, const FaultRequest&) = default;
 };

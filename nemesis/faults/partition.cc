@@ -130,7 +130,7 @@ Status check_target(const Shape& shape, std::string_view target, std::uint32_t n
   const auto size = target_size(target, nodes);
   if (!size.ok()) return size.error();
   const bool known = std::find(shape.targets.begin(), shape.targets.end(), target) != shape.targets.end();
-  if (known) return {};
+  if (known || (names_place(target) && (shape.several || shape.name == "isolate-one"))) return {};
   const bool fits = names_nodes(target) && (shape.several || *size == 1);
   if (!fits) {
     return invalid_argument(fmt::format("shape {} does not take target '{}'; allowed: {}, or {}", shape.name,
@@ -176,6 +176,8 @@ Result<FaultSpec> Partition::choose(const FaultRequest& request, const ClusterVi
     auto chosen = choose_targets(target_of(request), cluster, rng);
     if (!chosen.ok()) return chosen.error();
     target = std::move(chosen).value();
+    if (target.size() == cluster.nodes.size())
+      return invalid_argument(fmt::format("all nodes share one {}, so no link leaves it", request.target));
   }
   PartitionFault fault{shape.cuts(target, cluster, rng), request.reject};
   std::sort(fault.cuts.begin(), fault.cuts.end());

@@ -40,6 +40,7 @@ Result<std::vector<NodeId>> candidates(std::string_view target, const ClusterVie
     ORDEAL_CHECK(named.ok());
     return without(*named, cluster.down);
   }
+  if (names_place(target)) return without(cluster.together, cluster.down);
   if (target != "leader" && target != "follower") return up;
   if (std::find(up.begin(), up.end(), cluster.leader) == up.end())
     return Error{ErrorCode::kUnavailable, "no running leader is known"};
@@ -65,7 +66,7 @@ const std::vector<std::string_view>& target_names() {
 
 bool names_nodes(std::string_view target) {
   const auto& names = target_names();
-  return std::find(names.begin(), names.end(), target) == names.end();
+  return std::find(names.begin(), names.end(), target) == names.end() && !names_place(target);
 }
 
 Result<std::uint32_t> target_size(std::string_view target, std::uint32_t nodes) {
@@ -91,6 +92,7 @@ Result<std::vector<NodeId>> choose_targets(std::string_view target, const Cluste
   if (!from.ok()) return from;
   if (from->empty())
     return Error{ErrorCode::kUnavailable, fmt::format("all nodes of target '{}' are already down", target)};
+  if (names_place(target)) return from;
   const auto size = target_size(target, static_cast<std::uint32_t>(cluster.nodes.size()));
   ORDEAL_CHECK(size.ok());
   std::vector<NodeId> chosen = std::move(from).value();

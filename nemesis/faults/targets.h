@@ -14,7 +14,11 @@ namespace ordeal {
 
 /// leader, follower, minority, majority, one, all.
 [[nodiscard]] const std::vector<std::string_view>& target_names();
-/// True when `target` is not one of target_names(): then it must be a list of nodes, "n1,n3".
+/// `machine` and `zone`, which mean ClusterView::together.
+[[nodiscard]] inline bool names_place(std::string_view target) {
+  return target == "machine" || target == "zone";
+}
+/// True when `target` is none of those: then it must be a list of nodes, "n1,n3".
 [[nodiscard]] bool names_nodes(std::string_view target);
 /// How many nodes the target has in a cluster of that size, when none is down. The error says what is
 /// allowed.

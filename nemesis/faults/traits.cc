@@ -87,7 +87,7 @@ constexpr std::array kMemoryShapes{
     ShapeTraits{"", kOnRealNodes, kRandom, kMayCrash, "short of memory"},
 };
 constexpr std::array kDeletePodShapes{
-    ShapeTraits{"", kOnAttachedPods, kRandom, kStops, "down"},
+    ShapeTraits{"", kOnPods, kRandom, kStops, "down"},
 };
 constexpr std::array kRequestShapes{
     ShapeTraits{"lose-reply", kOnRealNodes, kRandom, kKeepsRunning, "losing replies"},
@@ -102,9 +102,29 @@ constexpr std::array kDnsShapes{
     ShapeTraits{"timeout", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
     ShapeTraits{"delay", kOnRealNodes, kRandom, kKeepsRunning, ""},
 };
+// A system's own fault may have the name of a change. So a change has the traits of an unknown kind.
+constexpr std::array kChangeShapes{
+    ShapeTraits{"", kOnPods, kRandom, kKeepsRunning, ""},
+};
 constexpr std::array kUnknownShapes{
     ShapeTraits{"", kNowhere, kOnRequest, kKeepsRunning, ""},
 };
+
+constexpr FaultTraits change_row(FaultKind kind, std::string_view name) {
+  return {
+      .kind = kind,
+      .name = name,
+      .shapes = kChangeShapes,
+      .needs = kNothing,
+      .needs_shim = false,
+      .lasts = true,
+      .cuts_links = false,
+      .may_fill_disk = false,
+      .loses_unsynced = false,
+      .can_be_gray = true,
+      .after_restart = "",
+  };
+}
 
 constexpr std::array kAll{
     FaultTraits{
@@ -315,6 +335,10 @@ constexpr std::array kAll{
         .can_be_gray = true,
         .after_restart = "",
     },
+    change_row(FaultKind::kRollout, "rollout"),
+    change_row(FaultKind::kEvict, "evict"),
+    change_row(FaultKind::kScale, "scale"),
+    change_row(FaultKind::kUpgrade, "upgrade"),
     FaultTraits{
         .kind = FaultKind::kUnknown,
         .name = "",

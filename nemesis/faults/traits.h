@@ -30,12 +30,16 @@ enum class FaultKind : std::uint8_t {
   kDeletePod,
   kRequest,
   kDns,
+  kRollout,
+  kEvict,
+  kScale,
+  kUpgrade,
   kUnknown,  ///< any other name, such as one in another tool's history; must stay last
 };
 inline constexpr auto kFaultKindCount = static_cast<std::size_t>(FaultKind::kUnknown);
 
 /// Where a shape can be injected. A real environment may still lack what it needs (fault_support.h).
-enum class FaultRuns : std::uint8_t { kEverywhere, kInSimulator, kOnRealNodes, kOnAttachedPods, kNowhere };
+enum class FaultRuns : std::uint8_t { kEverywhere, kInSimulator, kOnRealNodes, kOnPods, kNowhere };
 
 /// Whether random faults pick a shape. Picking a new one would change what every stored seed means.
 enum class FaultDraw : std::uint8_t { kRandom, kOnRequest };
@@ -67,8 +71,7 @@ struct ShapeTraits {
     return runs == FaultRuns::kEverywhere || runs == FaultRuns::kInSimulator;
   }
   [[nodiscard]] bool is_for_real_nodes() const {
-    return runs == FaultRuns::kEverywhere || runs == FaultRuns::kOnRealNodes ||
-           runs == FaultRuns::kOnAttachedPods;
+    return runs == FaultRuns::kEverywhere || runs == FaultRuns::kOnRealNodes || runs == FaultRuns::kOnPods;
   }
   /// The node answers nothing while the fault is active.
   [[nodiscard]] bool takes_node_down() const {
@@ -101,12 +104,13 @@ struct FaultTraits {
   /// Completes "meanwhile n1 ..." when a lock server is back from it. Empty: it is not named as a cause.
   std::string_view after_restart = trait_is_missing<std::string_view>();
 
-  [[nodiscard]] bool is_only_for_attached_pods() const {
-    return shapes.front().runs == FaultRuns::kOnAttachedPods;
-  }
-  /// Systems could declare a fault of this name before it was built in. Without a shape, it is still theirs.
+  [[nodiscard]] bool is_only_for_pods() const { return shapes.front().runs == FaultRuns::kOnPods; }
+  /// It is one of the platform's own actions (change.h).
+  [[nodiscard]] bool is_change() const { return FaultKind::kRollout <= kind && kind <= FaultKind::kUpgrade; }
+  /// Systems could declare a fault of this name before it was built in. A change is theirs if they do. Any
+  /// other is theirs unless it has a shape.
   [[nodiscard]] bool shares_its_name() const {
-    return kind == FaultKind::kRequest || kind == FaultKind::kDns;
+    return kind == FaultKind::kRequest || kind == FaultKind::kDns || is_change();
   }
   /// Null if the kind has no such shape. An empty name finds the first.
   [[nodiscard]] const ShapeTraits* find_shape(std::string_view shape_name) const;

@@ -21,8 +21,8 @@
 namespace ordeal::supervisor {
 namespace {
 
-/// The agent kills first, and says so.
-constexpr int kContainerStopSeconds = 40;
+/// The agent or the platform kills first.
+constexpr int kContainerStopSeconds = 24 * 3600;
 constexpr useconds_t kLookAgainUs = 2000;
 
 /// A crash is never restarted, so that the run sees it.
@@ -135,6 +135,18 @@ ReadTask container_task(const std::vector<std::string>& words) {
     }
   }
   return {task, {}};
+}
+
+std::uint64_t count_kills_for_memory() {
+  // Control groups of version 2, then of version 1.
+  for (const char* file : {"/sys/fs/cgroup/memory.events", "/sys/fs/cgroup/memory/memory.oom_control"}) {
+    std::ifstream stream(file);
+    std::uint64_t count = 0;
+    for (std::string name; stream >> name >> count;) {
+      if (name == "oom_kill") return count;
+    }
+  }
+  return 0;
 }
 
 // A process that is found too late is killed too. The kubelet then starts it again, so a reading may be slow

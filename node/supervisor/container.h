@@ -4,6 +4,7 @@
 
 #include "node/supervisor/task.h"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,9 @@ namespace ordeal::supervisor {
 /// `words`: "[stop=SIGNAL] [restart=always|on-failure] [calls=FILTER] [env=NAME=VALUE]... [tmpfs=PATH]... --
 /// COMMAND...".
 [[nodiscard]] ReadTask container_task(const std::vector<std::string>& words);
+
+/// How many processes of this container the kernel has killed for lack of memory.
+[[nodiscard]] std::uint64_t count_kills_for_memory();
 
 /// Waits for another container of this pod to start, and holds it before its first instruction. Prints its
 /// command and the signal with which the kubelet then stops it, as one line of JSON. Needs a shared process

@@ -27,6 +27,7 @@ constexpr const char* kUsage =
     "them.\nWith --assertions FILE, append the programs' assertions to FILE and not to standard error.\n"
     "With only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n"
     "With --container PID-FILE SETTING... -- COMMAND..., supervise the program of a container.\n"
+    "With --pre-stop PID-FILE COMMAND..., run a container's preStop command, which may end its program.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
 void run(const std::string& file, const std::string& pid_file) {
@@ -63,8 +64,12 @@ int supervise_container(const std::string& pid_file, const std::vector<std::stri
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "\n%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
   };
-  return supervise_program({pid_file, [&] { _exit(ordeal::supervisor::run_task(read.task, pid_file)); }, log},
-                           "");
+  return supervise_program(
+      {.pid_file = pid_file,
+       .become_replica = [&] { _exit(ordeal::supervisor::run_task(read.task, pid_file)); },
+       .log = log,
+       .platform_signal = ordeal::supervisor::signal_number(read.task.stop)},
+      "");
 }
 
 }  // namespace
@@ -72,6 +77,12 @@ int supervise_container(const std::string& pid_file, const std::vector<std::stri
 int main(int argc, char** argv) {
   if (argc > 2 && std::string(argv[1]) == "--container")
     return supervise_container(argv[2], {argv + 3, argv + argc});
+  if (argc > 3 && std::string(argv[1]) == "--pre-stop") {
+    std::ofstream(ordeal::supervisor::stopping_file(argv[2])).close();
+    execvp(argv[3], argv + 3);
+    std::perror(argv[3]);
+    return kBadArguments;
+  }
   if (argc == 2 && std::string(argv[1]) == "--read-entrypoints") {
     std::fprintf(stderr, "ordeal-supervisor: %s\n", ordeal::supervisor::read_entrypoints().c_str());
     return kBadArguments;

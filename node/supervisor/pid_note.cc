@@ -15,7 +15,9 @@ namespace ordeal::supervisor {
 std::string print_end_record(const ProgramEnd& end) {
   std::ostringstream text;
   text << std::boolalpha << kEndRecord << "{\"signal\":" << end.signal << ",\"exit_code\":" << end.exit_code
-       << ",\"finished\":" << end.finished << ",\"restarted\":" << end.restarted << '}';
+       << ",\"finished\":" << end.finished << ",\"restarted\":" << end.restarted
+       << (end.out_of_memory ? ",\"out_of_memory\":true" : "")
+       << (end.with_container ? ",\"with_container\":true" : "") << '}';
   return text.str();
 }
 

@@ -33,14 +33,21 @@ inline constexpr const char* kUnasked = " without being asked to stop";
 struct ProgramEnd {
   int signal = 0;  ///< 0: it exited
   int exit_code = 0;
-  bool finished = false;   ///< it exited with code 0, although nobody had asked it to stop
-  bool restarted = false;  ///< the container's restart policy starts it again, so the replica lives on
+  bool finished = false;        ///< it exited with code 0, although nobody had asked it to stop
+  bool restarted = false;       ///< the container's restart policy starts it again, so the replica lives on
+  bool out_of_memory = false;   ///< the kernel killed it, because its control group had no memory left
+  bool with_container = false;  ///< the platform is stopping the whole container
 
   [[nodiscard]] std::string how() const {
     if (signal != 0) return kSignal + std::to_string(signal);
     return kExitCode + std::to_string(exit_code) + (finished ? kUnasked : "");
   }
 };
+
+/// It exists while the platform stops the container, from the start of the container's preStop command on.
+[[nodiscard]] inline std::string stopping_file(const std::string& pid_file) {
+  return pid_file + ".stopping";
+}
 
 /// Begins with kEndRecord.
 [[nodiscard]] std::string print_end_record(const ProgramEnd& end);

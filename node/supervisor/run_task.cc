@@ -2,6 +2,7 @@
 
 #include "node/supervisor/assertion_relay.h"
 #include "node/supervisor/children.h"
+#include "node/supervisor/container.h"
 #include "node/supervisor/file_calls.h"
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/spawn.h"
@@ -25,6 +26,7 @@
 #include <optional>
 #include <set>
 #include <system_error>
+#include <utility>
 
 namespace ordeal::supervisor {
 namespace {
@@ -215,6 +217,9 @@ class Runner {
       const auto it = std::find_if(processes_.begin(), processes_.end(),
                                    [&](const Running& running) { return running.process == gone; });
       const bool listed = it != processes_.end();
+      // A preStop command may stop the program itself.
+      if (listed && task_.is_container && access(stopping_file(pid_file_).c_str(), F_OK) == 0)
+        asked_to_stop_ = true;
       if (listed && restart(*it, status)) continue;
       // A launcher may have left the server itself behind. Other such processes end in many ways.
       const bool orphan_crashed = !is_step && !task_.is_container && WIFSIGNALED(status) && is_crash(status);
@@ -242,8 +247,11 @@ class Runner {
     if (task_.is_container) {
       end_children();
       std::ranges::for_each(task_.emptied, empty_file_system);
-      std::fprintf(stderr, "\n%srestarted after exit code %d%s\n", kLogPrefix, code,
-                   print_end_record({.exit_code = code, .restarted = true}).c_str());
+      const std::uint64_t before = std::exchange(memory_kills_, count_kills_for_memory());
+      const bool out_of_memory = code == 128 + SIGKILL && memory_kills_ > before;
+      std::fprintf(
+          stderr, "\n%srestarted after exit code %d%s\n", kLogPrefix, code,
+          print_end_record({.exit_code = code, .restarted = true, .out_of_memory = out_of_memory}).c_str());
     } else {
       std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);
     }
@@ -314,6 +322,7 @@ class Runner {
   pid_t step_ = 0;
   int step_status_ = 0;
   bool asked_to_stop_ = false;
+  std::uint64_t memory_kills_ = task_.is_container ? count_kills_for_memory() : 0;
   std::optional<int> ended_;  ///< the wait status of the first process that ended unexpectedly
   sigset_t signals_{};
 };

@@ -31,7 +31,9 @@ class Supervisor {
     sigemptyset(&signals_);
     for (const int signal : {SIGCHLD, SIGUSR1, SIGTERM, SIGINT}) sigaddset(&signals_, signal);
     if (supervision_.follow_files) sigaddset(&signals_, SIGIO);
+    if (supervision_.platform_signal != 0) sigaddset(&signals_, supervision_.platform_signal);
     sigprocmask(SIG_BLOCK, &signals_, &signals_before_);
+    unlink(stopping_file(supervision_.pid_file).c_str());  // Ignored: there is one only after a restart.
     start();
     while (!failed_) {
       const bool looks_again = supervision_.follow_files && supervision_.follow_files(false);
@@ -51,9 +53,12 @@ class Supervisor {
  private:
   /// 0: it is time to write the note again, or to follow the files.
   int next_signal(bool looks_again) {
-    if (!stale_ && !looks_again) return sigwaitinfo(&signals_, nullptr);
     const timespec again = looks_again ? timespec{0, 100'000'000} : timespec{1, 0};
-    return std::max(0, sigtimedwait(&signals_, nullptr, &again));
+    siginfo_t sender{};
+    const int signal =
+        std::max(0, sigtimedwait(&signals_, &sender, stale_ || looks_again ? &again : nullptr));
+    // It may be SIGUSR1, which the agent sends too. Only the platform is outside of our process namespace.
+    return signal != 0 && signal == supervision_.platform_signal && sender.si_pid == 0 ? SIGTERM : signal;
   }
 
   void start() {
@@ -94,9 +99,12 @@ class Supervisor {
     // What it had started is now ours, and must be gone before anybody believes that the node is down.
     end_children();
     if (supervision_.follow_files) supervision_.follow_files(true);
-    const ProgramEnd end{.signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
-                         .exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
-                         .finished = status == 0 && !supervision_.exits_when_asked};
+    const ProgramEnd end{
+        .signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
+        .exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
+        .finished = status == 0 && !supervision_.exits_when_asked,
+        .with_container = supervision_.platform_signal != 0 &&
+                          (stops_ || access(stopping_file(supervision_.pid_file).c_str(), F_OK) == 0)};
     if (is_first_ && (end.exit_code != 0 || is_crash_signal(end.signal)) &&
         ask_for_io_uring(supervision_.pid_file)) {
       supervision_.log("the replica did not start without io_uring, and is started again with it");
@@ -118,6 +126,7 @@ class Supervisor {
   }
 
   int stop() {
+    stops_ = true;
     is_first_ = false;
     if (note_.replica != 0) {
       kill(static_cast<pid_t>(note_.replica), SIGTERM);
@@ -135,7 +144,8 @@ class Supervisor {
     const timespec limit{kStopSeconds, 0};
     reap();
     while (note_.replica != 0) {
-      if (sigtimedwait(&child, nullptr, &limit) < 0 && errno == EAGAIN) {
+      if (sigtimedwait(&child, nullptr, supervision_.platform_signal != 0 ? nullptr : &limit) < 0 &&
+          errno == EAGAIN) {
         supervision_.log("replica " + std::to_string(note_.replica) +
                          " did not stop in time and is being killed");
         kill(static_cast<pid_t>(note_.replica), SIGKILL);
@@ -166,6 +176,7 @@ class Supervisor {
   bool noted_ = false;  ///< the file could be written once
   bool stale_ = false;  ///< it does not hold the note
   bool failed_ = false;
+  bool stops_ = false;
   bool is_first_ = true;  ///< no replica has ended or was asked to
 };
 

@@ -18,6 +18,9 @@ struct Supervision {
   /// Optional. Called at SIGIO, and with `has_ended` before the end of a replica is noted. While it returns
   /// true, it is also called ten times a second.
   std::function<bool(bool has_ended)> follow_files = {};
+  /// Not 0: the replica is a container's program, which its platform stops with this signal. The platform
+  /// also decides how long that may take.
+  int platform_signal = 0;
 };
 
 /// Returns the exit code of this process. Requires: no other thread runs.

@@ -8,7 +8,7 @@ endfunction()
 application_test(compose_test docker compose_test.py Short docker 600)
 application_test(compose_long_test docker compose_test.py Long long 3600)
 application_test(compose_search_long_test docker compose_test.py LongSearch long 1200)
-application_test(chart_long_test k8s chart_test.py Long long 3600)
+application_test(chart_long_test k8s chart_test.py Long long 4500)
 application_test(footprints_test docker footprints_test.py Short docker 300)
 application_test(footprints_long_test docker footprints_test.py Long long 2400)
 add_test(NAME real_applications_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B

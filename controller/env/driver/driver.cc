@@ -52,6 +52,7 @@ class Driver {
   MonotonicTime next_wake_;
   MonotonicTime next_look_;
   unsigned interrupts_ = 0;  ///< told already
+  Placement placement_;      ///< told already
   bool finished_ = false;
   RunReport report_;
   LatenessHistogram wake_lateness_;
@@ -159,6 +160,11 @@ void Driver::send(Call call) {
   };
   if (const auto client = clients_.find(call.endpoint); client != clients_.end())
     return client->second.ask(std::move(call.body), done);
+  if (!call.of_examiner) {
+    Result<std::string> address = cluster_.route(call.endpoint);
+    if (!address.ok()) return void(inbox_.emplace_back(CallClosed{id, false, address.error().message}));
+    call.address = *std::move(address);
+  }
   calls_[id] = contact_->start(std::move(call), done);
 }
 
@@ -196,6 +202,8 @@ void Driver::look_around() {
   next_look_ = os::monotonic_now() + kProgressInterval;
   for (; interrupts_ < hooks_.interrupted(); ++interrupts_) inbox_.emplace_back(Interrupt{});
   if (const auto busy = run_queue_.run_due(os::monotonic_now())) inbox_.emplace_back(MachineBusy{*busy});
+  if (Placement now = cluster_.placement(); now != placement_)
+    inbox_.emplace_back(placement_ = std::move(now));
   tell_deaths();
   hooks_.on_progress(loop_.progress());
 }

@@ -175,7 +175,8 @@ Async<EnvironmentResult> Agents::remove(FaultId fault) {
     // The final heal forgets a kill at once, while the runtime may take minutes to start its node.
     std::vector<NodeId> due;
     for (const auto& [node, presence] : presence_) {
-      if (presence.absent && !presence.lost && wanted_of(node).condition != Condition::kDead)
+      if (presence.absent && (!presence.lost || presence.replaced) &&
+          wanted_of(node).condition != Condition::kDead)
         due.push_back(node);
     }
     const Status back = co_await settle_conditions(std::move(due));

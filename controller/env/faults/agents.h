@@ -68,6 +68,7 @@ class Agents final : public FaultInjector {
   struct Presence {
     bool absent = false;    ///< its agent cannot be reached, or has not caught up yet
     bool lost = false;      ///< absent, and no fault asked for that
+    bool replaced = false;  ///< lost to a planned change
     bool settling = false;  ///< the runtime is at work on it
     MonotonicTime left;
     MonotonicTime returned;

@@ -39,7 +39,7 @@ bool has_crashed(const FaultSpec& spec, const ProcessState& state) {
 /// These act on a node's program, and the agent beside it reports their state.
 template <class Fault>
 concept ReportedByAgent =
-    OneOf<Fault, PowerFault, ClockFault, DiskFault, MemoryFault, RequestFault, CommandFault>;
+    OneOf<Fault, PowerFault, ClockFault, DiskFault, MemoryFault, RequestFault, CommandFault, ChangeFault>;
 
 bool has_totals(const FaultSpec& spec) {
   return match(

@@ -57,7 +57,12 @@ Async<Result<Agents::Addresses>> Agents::find_remote(Remote remote, std::vector<
   } else if (remote.kind == Remote::Kind::kService) {
     found = co_await find_service(std::move(remote), std::move(nodes));
   } else if (remote.kind == Remote::Kind::kHost) {
-    found = co_await find_host(std::move(remote), std::move(nodes));
+    found = co_await find_host(remote, nodes);
+    // A component or a host of this name comes first.
+    if (!found.ok() && remote.name == "api-server" && runtime_ != nullptr) {
+      remote.name = runtime_->api_server_host();
+      if (!remote.name.empty()) found = co_await find_host(remote, nodes);
+    }
   } else {
     found->insert(with_port(remote.name, remote.port));
   }

@@ -37,7 +37,8 @@ void Agents::lose(NodeId node, MonotonicTime last_seen) {
   presence.absent = true;
   presence.lost = true;
   presence.left = last_seen;
-  if (events_.note)
+  presence.replaced = runtime_->is_replacing(node);
+  if (events_.note && !presence.replaced)
     events_.note(
         fmt::format("{} and its agent are unreachable. Waiting for them to return", node_name(node)));
 }
@@ -81,7 +82,7 @@ Async<Nothing> Agents::look_after(NodeId node) {
       std::map<NodeId, Status> results;
       co_await settle_in_turn(node, results);
       const Status& back = results.at(node);
-      if (!back.ok() && !std::exchange(given_up, true))
+      if (!back.ok() && !runtime_->is_replacing(node) && !std::exchange(given_up, true))
         events_.trouble({node, "its agent was lost, and has not come back: " + back.error().message});
     } else if (!presence.absent && presence.moves_told != moves_) {
       // Ignored: it is tried again, and whoever waits for it has a deadline.
@@ -241,10 +242,10 @@ void Agents::note_return(NodeId node, Duration unguarded) {
   returns_.emplace_back(Value::Map{{"node", node_name(node)},
                                    {"address", presence.address},
                                    {"address_before", before},
-                                   {"planned", !presence.lost},
+                                   {"planned", !presence.lost || presence.replaced},
                                    {"away_ms", (presence.returned - presence.left).ms()},
                                    {"unguarded_ms", unguarded.ms()}});
-  if (!events_.note) return;
+  if (std::exchange(presence.replaced, false) || !events_.note) return;
   events_.note(fmt::format("{} is back at {}{}; it ran at most {} ms without its faults", node_name(node),
                            presence.address, before == presence.address ? "" : " (was " + before + ")",
                            unguarded.ms()));

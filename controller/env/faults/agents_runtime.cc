@@ -35,9 +35,8 @@ Agents::Wanted Agents::wanted_of(NodeId node) const {
           if (wanted.condition != Condition::kDead) wanted.condition = Condition::kPaused;
         },
         [](const OneOf<PartitionFault, PowerFault, ClockFault, PacketFault, DiskFault, TransferFault,
-                       MembersFault, MemoryFault, RequestFault, CommandFault, RemoteFault> auto&) {
-          ORDEAL_CHECK(false);
-        });
+                       MembersFault, MemoryFault, RequestFault, CommandFault, RemoteFault,
+                       ChangeFault> auto&) { ORDEAL_CHECK(false); });
   }
   return wanted;
 }

@@ -72,6 +72,10 @@ class NodeRuntime {
   /// Nodes that have gone unasked since the last call. Cheap. Without it a lease that cannot be renewed shows
   /// the same, seconds later.
   [[nodiscard]] virtual std::vector<NodeId> take_lost() { return {}; }
+  /// Whether a planned change may take the node away just now.
+  [[nodiscard]] virtual bool is_replacing(NodeId /*node*/) const { return false; }
+  /// The host that `to: api-server` means. Empty: the platform has none.
+  [[nodiscard]] virtual std::string api_server_host() const { return {}; }
   /// Null: there are no Services here.
   [[nodiscard]] virtual ServiceLookup look_up_service(const Remote& /*service*/) { return nullptr; }
   /// The address of the machine that checks the node's health over the network. None: nothing does.

@@ -211,7 +211,8 @@ bool Request::plan_retry() {
   // A quota counts each new object in its own status, and two requests may collide there.
   const bool collided = transfer_->status() == 409 &&
                         text_at(read_json(transfer_->received), "/details/kind") == "resourcequotas";
-  if ((transfer_->status() != 429 && !invited && !collided) || ++retries_ > kRetriesMax) return false;
+  const bool throttled = transfer_->status() == 429 && question_.repeats;
+  if ((!throttled && !invited && !collided) || ++retries_ > kRetriesMax) return false;
   curl_off_t after = 0;
   curl_easy_getinfo(transfer_->easy, CURLINFO_RETRY_AFTER, &after);
   next_try_ = os::monotonic_now() + std::max(milliseconds(100), seconds(std::min<curl_off_t>(after, 10)));
@@ -263,6 +264,8 @@ std::string_view group_of(std::string_view resource) {
   }
   if (resource.starts_with("networkpolicies")) return "networking.k8s.io";
   if (resource.starts_with("endpointslices")) return "discovery.k8s.io";
+  if (resource.starts_with("poddisruptionbudgets")) return "policy";
+  if (resource.starts_with("horizontalpodautoscalers")) return "autoscaling";
   if (resource.starts_with("jobs")) return "batch";
   return resource.starts_with("role") ? "rbac.authorization.k8s.io" : "";
 }

@@ -19,6 +19,7 @@ struct Question {
   std::string path;
   std::string body = {};  ///< JSON; of a PATCH a list is a JSON patch, an object a strategic merge patch
   bool stream = false;    ///< the answer comes line by line, for any time
+  bool repeats = true;    ///< after 429, which is also how a budget refuses an eviction
 };
 
 /// Its connections must not be used on both sides of a fork: a child makes its own from access().

@@ -1,17 +1,20 @@
 #include "controller/env/k8s/application_copy.h"
 
-#include "common/user_text.h"
 #include "controller/env/container/run_owner.h"
-#include "controller/env/k8s/application_pods.h"
+#include "controller/env/k8s/copy_gate.h"
 #include "controller/env/k8s/copy_namespace.h"
+#include "controller/env/k8s/copy_objects.h"
+#include "controller/env/k8s/installer.h"
 #include "controller/env/k8s/manifests.h"
-#include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/pod_spec.h"
 #include "controller/env/namespaces.h"
+#include "controller/plan/listed_faults.h"
 #include "os/clocks.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -22,25 +25,19 @@ namespace {
 
 constexpr Duration kCopyLookAgain = milliseconds(300);
 
-/// Whether the loop of a wait should ask the API server or the agents again.
-bool is_due(MonotonicTime& next) {
-  if (os::monotonic_now() < next) return false;
-  next = os::monotonic_now() + kCopyLookAgain;
-  return true;
-}
+/// Renders the release that an upgrade installs. `cluster`: as in Rendering.
+using RenderNext =
+    std::function<Result<Application>(const NextRelease&, std::optional<std::vector<std::string>> cluster)>;
 
 class ApplicationCopy final : public SupervisedPods {
  public:
   /// `access` leads to the copy's namespace.
-  ApplicationCopy(Settings settings, ClusterOptions options, Access access, Application application)
+  ApplicationCopy(Settings settings, ClusterOptions options, Access access, Application application,
+                  RenderNext render_next)
       : SupervisedPods(std::move(options), std::move(access)),
         settings_(std::move(settings)),
         application_(std::move(application)),
-        start_limit_(std::max(kApplicationStartLimit,
-                              options_.plan == nullptr ? Duration() : options_.plan->system.start_timeout)) {
-    for (const Component& component : application_.components)
-      workloads_.push_back({&component, read_json(component.spec)});
-  }
+        render_next_(std::move(render_next)) {}
   ApplicationCopy(const ApplicationCopy&) = delete;
   ApplicationCopy& operator=(const ApplicationCopy&) = delete;
   // Ignored: who wants to know what was left calls stop().
@@ -48,6 +45,9 @@ class ApplicationCopy final : public SupervisedPods {
   ~ApplicationCopy() override { stop(); }
 
   Status set_up() {
+    Result<std::vector<Application>> releases = render_releases();
+    if (!releases.ok()) return releases.error();
+    CopyObjects objects(settings_, options_, *releases);
     caretaker_ = docker::Caretaker([this] {
       Api own(api_.access());
       static_cast<void>(give_up_namespace(own).ok());  // Ignored: there is nobody left to tell.
@@ -56,20 +56,25 @@ class ApplicationCopy final : public SupervisedPods {
     if (Status made = is_lent() ? empty_namespace(api_) : create_namespace(api_, ""); !made.ok()) return made;
     made_ = true;
     Status done = watch_nodes();
-    if (done.ok()) done = create_support();
-    if (done.ok()) done = read_entrypoints();
-    if (done.ok()) done = create_bundle();
-    for (const Workload& workload : workloads_) {
-      if (done.ok()) done = create_workload(workload);
-    }
+    if (done.ok()) done = finish(put_all(objects.prerequisites()));
+    if (done.ok()) done = objects.read_entrypoints(api_, *watch_, obstacles_, patience());
+    if (done.ok()) done = install(objects);
     if (done.ok()) done = await_application();
+    if (done.ok()) done = prepare_upgrades(objects);
+    if (done.ok()) done = follow_services();
     return done.ok() ? meet_agents() : done;
   }
 
+  [[nodiscard]] bool is_copy() const override { return true; }
   [[nodiscard]] std::vector<std::string> notes() const override { return application_.notes; }
+
   [[nodiscard]] std::vector<std::string> service_addresses(const std::string& role) const override {
-    const auto found = service_addresses_.find(role);
-    return found == service_addresses_.end() ? std::vector<std::string>() : found->second;
+    const auto component = std::ranges::find(application_.components, role, &Component::name);
+    if (component == application_.components.end()) return {};
+    const json::value workload = read_json(component->spec);
+    return cluster_addresses([&](const json::value& service) {
+      return selects_pod(service, part_at(workload, "/spec/template"));
+    });
   }
 
   Async<Nothing> check_health(Transport& /*transport*/, Checkup& checkup) override {
@@ -80,40 +85,47 @@ class ApplicationCopy final : public SupervisedPods {
     co_return Nothing();
   }
 
+  /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
-    std::vector<std::string> words = {"kubectl", "--namespace=" + api_.access().name_space};
-    if (!api_.access().context.empty()) words.push_back("--context=" + api_.access().context);
-    if (!settings_.kubeconfig.empty())
-      words.push_back("--kubeconfig=" + std::filesystem::absolute(settings_.kubeconfig).string());
-    words.insert(words.end(), {"exec", member.pod, "--container=" + member.container, "--"});
+    std::vector<std::string> words = {"sh",
+                                      "-c",
+                                      R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")",
+                                      pod_file(node),
+                                      "exec",  // A caller may add flags after this word.
+                                      "--namespace=" + api_.access().name_space,
+                                      "--container=" + member.container};
+    std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
+    words.emplace_back("--");
     return words;
+  }
+
+  Async<Status> upgrade(ApiWaiter& api, NextRelease next, UpgradeSteps& steps) override {
+    const auto prepared = std::ranges::find(upgrades_, next, &Upgrade::next);
+    ORDEAL_CHECK(prepared != upgrades_.end());
+    return installer_.apply(api, prepared->objects, "upgrade", steps);
   }
 
   std::vector<std::string> stop() override {
     if (!std::exchange(made_, false)) return {};
     if (watch_) poll();
+    std::vector<std::string> left = {retained_volumes_text(api_)};
+    std::erase(left, "");
     Status gone = give_up_namespace(api_);
     if (gone.ok() && watch_) gone = watch_->wait_until_gone(seconds(90));
     caretaker_.dismiss();
-    if (gone.ok()) return {};
-    return {fmt::format("{}. To remove the rest, run `kubectl delete namespace {}`", gone.error().message,
-                        api_.access().name_space)};
+    // Ignored: it only names a pod.
+    for (const auto& [node, pod] : filed_) static_cast<void>(std::remove(pod_file(node).c_str()));
+    if (!gone.ok())
+      left.push_back(fmt::format("{}. To remove the rest, run `kubectl delete namespace {}`",
+                                 gone.error().message, api_.access().name_space));
+    return left;
   }
 
  private:
-  struct Workload {
-    const Component* component;
-    json::value object;
-    std::optional<Entrypoint> entrypoint = {};
-
-    [[nodiscard]] const json::value& pod() const { return part_at(object, "/spec/template"); }
-    [[nodiscard]] bool is_stateful() const { return text_at(object, "/kind") == "StatefulSet"; }
-    /// A Deployment becomes pods with fixed names, so that each agent knows which node it is.
-    [[nodiscard]] std::string pod_name(std::uint32_t index) const {
-      return fmt::format("{}-{}", component->name,
-                         index + (is_stateful() ? number_at(object, "/spec/ordinals/start") : 1));
-    }
+  struct Upgrade {
+    NextRelease next;
+    std::vector<json::value> objects = {};
   };
 
   [[nodiscard]] bool is_lent() const { return !application_.lent_namespace.empty(); }
@@ -121,229 +133,186 @@ class ApplicationCopy final : public SupervisedPods {
     return is_lent() ? empty_namespace(api) : remove_namespace(api);
   }
 
+  [[nodiscard]] std::string pod_file(NodeId node) const {
+    return std::filesystem::absolute(options_.log_directory) / (".pod-" + node_name(node));
+  }
+
+  /// For kubectl and Helm, which call the context differently.
+  [[nodiscard]] std::vector<std::string> cluster_flags(const std::string& context_flag) const {
+    std::vector<std::string> flags;
+    if (!api_.access().context.empty()) flags.push_back(context_flag + api_.access().context);
+    if (!settings_.kubeconfig.empty())
+      flags.push_back("--kubeconfig=" + std::filesystem::absolute(settings_.kubeconfig).string());
+    return flags;
+  }
+
+  template <class Fits>
+  [[nodiscard]] std::vector<std::string> cluster_addresses(Fits fits) const {
+    std::vector<std::string> addresses;
+    for (const auto& [name, service] : installer_.services()) {
+      for (const json::value& entry : list_at(service, "/spec/clusterIPs")) {
+        if (text_at(entry, "") != "None" && fits(service)) addresses.push_back(text_at(entry, ""));
+      }
+    }
+    return addresses;
+  }
+
+  /// The first, and one for each upgrade of the plan.
+  Result<std::vector<Application>> render_releases() {
+    std::vector<Application> releases = {application_};
+    for (const ListedFault& listed :
+         options_.plan == nullptr ? std::vector<ListedFault>() : listed_faults(*options_.plan)) {
+      if (listed.request.next == NextRelease()) continue;
+      Result<Application> next = render_next_(listed.request.next, std::nullopt);
+      if (!next.ok()) return next.error();
+      releases.push_back(*std::move(next));
+      upgrades_.push_back({listed.request.next});
+    }
+    return releases;
+  }
+
+  /// Renders them again, now that a chart can look up the passwords that it has generated.
+  Status prepare_upgrades(const CopyObjects& objects) {
+    for (Upgrade& upgrade : upgrades_) {
+      const Result<Application> next = render_next_(upgrade.next, cluster_flags("--kube-context="));
+      if (!next.ok()) return next.error();
+      Result<std::vector<json::value>> made = objects.objects_of(*next);
+      if (!made.ok()) return made.error();
+      upgrade.objects = *std::move(made);
+    }
+    return {};
+  }
+
   Status watch_nodes() {
     std::vector<std::string> pods;
     std::vector<std::string> containers;
-    for (const Workload& workload : workloads_) {
-      for (std::uint32_t i = 0; !workload.component->is_job && i < workload.component->replicas; ++i) {
-        pods.push_back(workload.pod_name(i));
-        containers.push_back(text_at(default_container(workload.pod()), "/name"));
-        workload_of_.push_back(&workload);
+    std::vector<WorkloadName> workloads;
+    for (const Component& component : application_.components) {
+      const json::value object = read_json(component.spec);
+      const WorkloadName workload{text_at(object, "/kind"), component.name};
+      for (std::uint32_t i = 0; !component.is_job && i < component.replicas; ++i) {
+        // No pod has a name with a space. The node of a Deployment takes the first that appears.
+        pods.push_back(
+            workload.kind == "StatefulSet"
+                ? fmt::format("{}-{}", component.name, i + number_at(object, "/spec/ordinals/start"))
+                : fmt::format("{} of {}", i + 1, component.name));
+        containers.push_back(text_at(default_container(part_at(object, "/spec/template")), "/name"));
+        workloads.push_back(workload);
       }
     }
     if (pods.size() != options_.nodes)
-      return invalid_argument("the application's files changed while Ordeal read them. Try again");
+      return invalid_argument(
+          "the application has other replicas with this cluster's version and APIs, or its files "
+          "changed while Ordeal read them. Set the replicas in its values, or try again");
     if (Status watched = watch("", pods, containers); !watched.ok()) return watched;
-    for (Endpoint& endpoint : endpoints_) endpoint.ipv4.clear();
+    for (std::size_t i = 0; i < members_.size(); ++i) members_[i].workload = workloads[i];
     return {};
   }
 
-  /// The answer of the API server.
-  Result<json::value> create(const std::string& kind, json::value object) {
-    json::object& metadata = object.at("metadata").as_object();
-    for (const char* key : {"namespace", "ownerReferences", "resourceVersion", "uid", "finalizers"})
-      metadata.erase(key);
-    const auto made = api_.ask({"POST", api_.path(ascii_lower(kind) + "s"), json::serialize(object)});
-    if (made.ok()) return read_json(*made);
-    // The cluster makes the default account too.
-    if (kind == "ServiceAccount" && made.error().code == ErrorCode::kUnavailable) return json::value();
-    return invalid_argument(fmt::format("cannot create the {} {}: {}", kind,
-                                        terminal_text(text_at(object, "/metadata/name")),
-                                        with_advice(made.error().message)));
-  }
-
-  Status create_support() {
-    json::array objects = read_json(application_.shared).as_array();
-    objects.push_back(
-        json::parse(R"({"kind": "ServiceAccount", "apiVersion": "v1", "metadata": {"name": "default"}})"));
-    allowed_ = application_.allowed;
+  Async<Status> put_all(std::vector<json::value> objects) {
     for (const json::value& object : objects) {
-      const Result<json::value> made = create(text_at(object, "/kind"), object);
-      if (!made.ok()) return made.error();
-      for (const json::value& entry : list_at(*made, "/spec/clusterIPs")) {
-        const std::string address = text_at(entry, "");
-        if (address == "None") continue;
-        allowed_.push_back(address);
-        for (const Workload& workload : workloads_) {
-          if (selects_pod(*made, workload.pod()))
-            service_addresses_[workload.component->name].push_back(address);
-        }
-      }
+      const Result<std::string> made = co_await installer_.put(waiter_, object);
+      if (!made.ok()) co_return made.error();
     }
-    return {};
+    co_return Status();
   }
 
-  Status read_entrypoints() {
-    std::map<std::string, Workload*> unread;
-    for (Workload& workload : workloads_) {
-      if (workload.component->is_job) continue;
-      const std::string name = fmt::format("ordeal-reader-{}", unread.size() + 1);
-      if (const auto made = create("Pod", reader_pod(name, workload.pod(), settings_)); !made.ok())
-        return made.error();
-      unread[name] = &workload;
-    }
-    MonotonicTime next_look;
-    return watch_->wait_until(start_limit_, [&]() -> Status {
-      if (Status clear = obstacles_.look(*watch_); !clear.ok()) return clear;
-      if (is_due(next_look))
-        std::erase_if(unread,
-                      [this](const auto& entry) { return take_entrypoint(entry.first, *entry.second); });
-      if (unread.empty()) return {};
-      const auto& [name, workload] = *unread.begin();
-      const Pod pod = watch_->pod(name);
-      return not_yet(
-          fmt::format("cannot read the entrypoint of {}, for which Ordeal traces a pod of its image: {}",
-                      workload->component->name,
-                      pod.hindrance(pod.runs(kEntrypointReader) ? "held" : kEntrypointReader)));
+  /// Runs a part of the installation to its end, and meanwhile lets new pods in.
+  Status finish(Async<Status> part) {
+    constexpr Duration kLongerThanAnyHook = seconds(24 * 3600);
+    part.resume();
+    const Status ended = watch_->wait_until(kLongerThanAnyHook, [&]() -> Status {
+      waiter_.run_due(os::monotonic_now());
+      if (part.done()) return {};
+      const Status fit = check_start();
+      return fit.ok() ? not_yet("") : fit;
     });
+    return ended.ok() ? explain_delay(part.await_resume()) : ended;
   }
 
-  bool take_entrypoint(const std::string& reader, Workload& workload) {
-    if (!watch_->pod(reader).runs(kEntrypointReader)) return false;
-    const auto log =
-        api_.ask({"GET", api_.path(fmt::format("pods/{}/log?container={}", reader, kEntrypointReader))});
-    if (log.ok()) workload.entrypoint = parse_entrypoint(workload.pod(), *log);
-    if (workload.entrypoint)
-      static_cast<void>(api_.remove("pods/" + reader).ok());  // Ignored: it goes with the namespace.
-    return workload.entrypoint.has_value();
+  Status install(const CopyObjects& objects) {
+    const Result<json::value> bundle = objects.bundle(token_, [this](const NodeSite& site, bool shim) {
+      return command_of_agent(site, fmt::format("{}/{}", kBundleFolder, kTokenKey), shim);
+    });
+    if (!bundle.ok()) return bundle.error();
+    if (Status made = finish(put_all(std::vector<json::value>(1, *bundle))); !made.ok()) return made;
+    Result<std::vector<json::value>> all = objects.objects_of(application_);
+    if (!all.ok()) return all.error();
+    UpgradeSteps steps;
+    return finish(installer_.apply(waiter_, *std::move(all), "install", steps));
   }
 
-  [[nodiscard]] Endpoint job_endpoint() const { return plan_endpoints(options_.nodes + 1, false).back(); }
-
-  Status create_bundle() {
-    Bundle bundle;
-    bundle.add(kTokenKey, token_);
-    const std::string ready = fmt::format("{}/ready", kSharedFolder);
-    const auto add_agent = [&](const std::string& pod, const NodeSite& site, bool is_job) {
-      Orders agent{command_of_agent(site, fmt::format("{}/{}", kBundleFolder, kTokenKey),
-                                    options_.preloads && !is_job),
-                   {},
-                   {site.data}};
-      std::ranges::copy(confinement_flags(allowed_), std::back_inserter(agent.command));
-      agent.command.insert(agent.command.end(), {"--ready-file", ready});
-      if (is_job) agent.command.insert(agent.command.end(), {"--peer", node_name(site.self.node)});
-      bundle.add_orders(pod + ".agent", agent);
-    };
-    for (std::size_t i = 0; i < members_.size(); ++i) {
-      NodeSite site = site_in_workload(workload_of_[i]->object);
-      site.self = endpoints_[i];
-      add_agent(members_[i].pod, site, false);
+  void on_pods() override {
+    std::map<std::string, NodeId> nodes;
+    for (const Member& member : members_) {
+      nodes[member.pod] = member.node;
+      // Ignored: a command that needs the file says that it is missing.
+      if (std::exchange(filed_[member.node], member.pod) != member.pod)
+        static_cast<void>(os::replace_file(pod_file(member.node), member.pod + "\n", os::Durable::kNo).ok());
     }
-    add_agent(kJobOrders, {job_endpoint(), {}, site_in_workload({}).data, ""}, true);
-    bundle.add_orders(kCopyInstaller,
-                      {.command = {"ordeal", "image", "--copy-to", kCopiedPrograms}, .wait_for = ready});
-    const auto data = bundle.data();
-    if (!data.ok()) return data.error();
-    const auto made = create("Secret", json::object{{"metadata", json::object{{"name", kCopyBundle}}},
-                                                    {"data", read_json(*data)}});
-    return made.ok() ? Status() : made.error();
+    const std::vector<std::string> services = cluster_addresses([](const json::value&) { return true; });
+    gate_.tend(watch_->pods(), nodes, {services.begin(), services.end()}, token_);
   }
 
-  Status create_workload(const Workload& workload) {
-    json::object pod = copy_template(workload.object, settings_,
-                                     workload.entrypoint ? &*workload.entrypoint : nullptr, &options_);
-    if (workload.is_stateful() || workload.component->is_job) {
-      json::value object = workload.object;
-      object.at("spec").as_object()["template"] = std::move(pod);
-      object.at("spec").as_object().erase("ttlSecondsAfterFinished");
-      const auto made = create(text_at(object, "/kind"), object);
-      return made.ok() ? Status() : made.error();
-    }
-    for (std::uint32_t i = 0; i < workload.component->replicas; ++i) {
-      pod["metadata"].as_object()["name"] = workload.pod_name(i);
-      if (const auto made = create("Pod", pod); !made.ok()) return made.error();
-    }
-    return {};
-  }
-
-  /// A StatefulSet may create a pod only when the one before it is ready. So each pod is released as soon as
-  /// its agent runs, and all agents learn of each new address.
-  void release_pods() {
-    for (std::size_t i = 0; i < members_.size(); ++i) {
-      endpoints_[i].ipv4 = pod_of(members_[i]).ipv4;
-      endpoints_[i].ipv6 = pod_of(members_[i]).ipv6;
-    }
-    for (const auto& [name, pod] : watch_->pods()) {
-      if (!pod.runs(kCopyAgent)) continue;
-      std::vector<Endpoint> peers = endpoints_;
-      if (std::ranges::count(members_, name, &Member::pod) == 0)
-        peers.emplace_back(job_endpoint()).ipv4 = pod.ipv4;
-      const std::string body = peers_body(peers);
-      std::string& told = told_[pod.container(kCopyAgent).id];
-      const auto tell = [&, address = pod.ipv4](const char* method, const char* path,
-                                                const std::string& text) {
-        HttpRequest request = to_pod_agent(address, token_, method, path);
-        request.body = text;
-        request.timeout = seconds(3);
-        return fetch_now({request}).front().status == 200;
-      };
-      if (told != body && tell("PUT", "/peers", body) && tell("POST", "/ready", "")) told = body;
-    }
-  }
-
-  [[nodiscard]] Status check_pod(const Member& member, bool needs_ready) const {
-    const Pod pod = pod_of(member);
-    if (const auto told = told_.find(pod.container(kCopyAgent).id);
-        told != told_.end() && told->second.empty())
-      return not_yet(
-          fmt::format("the agent in {} does not answer at {}. Run Ordeal where it can reach the pods",
-                      pod.name, pod.ipv4));
-    if (!pod.runs(member.container)) return not_yet(pod.hindrance(member.container));
-    return pod.ready || !needs_ready ? Status() : not_yet(pod.name + " is not ready");
-  }
-
-  Status check_job(const Workload& job) {
-    const auto answer = api_.ask({"GET", api_.path("jobs/" + job.component->name)});
-    if (!answer.ok()) return answer.error();
-    const json::value object = read_json(*answer);
-    for (const json::value& condition : list_at(object, "/status/conditions")) {
-      if (text_at(condition, "/status") != "True") continue;
-      if (text_at(condition, "/type") == "Complete") return {};
-      if (text_at(condition, "/type") == "Failed")
-        return invalid_argument(fmt::format("the Job {} failed: {}", job.component->name,
-                                            terminal_text(text_at(condition, "/message"))));
-    }
-    return not_yet(fmt::format("the Job {} has not finished", job.component->name));
-  }
-
-  Status check_application(bool needs_ready) {
+  /// An error: waiting is in vain.
+  Status check_start() {
     if (const std::vector<Death> ended = deaths(); !ended.empty())
       return invalid_argument(
           fmt::format("{} failed to start: {}", options_.name_of(ended.front().node), ended.front().reason));
-    Status status = obstacles_.look(*watch_);
+    return obstacles_.look(*watch_);
+  }
+
+  Status check_application(bool needs_ready) {
     for (const Member& member : members_) {
-      if (status.ok()) status = check_pod(member, needs_ready);
+      const Pod pod = pod_of(member);
+      if (Status named = gate_.check_named(pod, member.node); !named.ok()) return named;
+      if (!pod.runs(member.container)) return not_yet(pod.hindrance(member.container));
+      if (needs_ready && !pod.ready) return not_yet(pod.name + " is not ready");
     }
-    for (const Workload& workload : workloads_) {
-      if (status.ok() && workload.component->is_job) status = check_job(workload);
+    for (const std::string& name : installer_.jobs()) {
+      const auto job = api_.ask({"GET", api_.path("jobs/" + name)});
+      if (Status finished = job.ok() ? check_job(read_json(*job)) : job.error(); !finished.ok())
+        return finished;
     }
-    return status;
+    return {};
+  }
+
+  [[nodiscard]] Status explain_delay(Status status) const {
+    if (status.ok() || status.error().code != ErrorCode::kUnavailable) return status;
+    return invalid_argument(
+        fmt::format("the application did not start within {}: {}. If it needs longer, raise start_timeout "
+                    "in system.yaml. If it needs a host outside the copy, list that under `allow`",
+                    to_text(patience()), status.error().message));
   }
 
   Status await_application() {
     MonotonicTime next_look;
     Status up = not_yet("");
-    up = watch_->wait_until(start_limit_, [&] {
-      if (!is_due(next_look)) return up;
-      release_pods();
+    up = watch_->wait_until(patience(), [&] {
+      if (Status fit = check_start(); !fit.ok()) return fit;
+      if (os::monotonic_now() < next_look) return up;
+      next_look = os::monotonic_now() + kCopyLookAgain;
       return up = check_application(/*needs_ready=*/true);
     });
     // A pod may become ready only when the client has set it up, or may need the outside for that.
     if (!up.ok() && up.error().code == ErrorCode::kUnavailable && interrupts() == 0)
       up = check_application(/*needs_ready=*/false);
-    if (!up.ok() && up.error().code == ErrorCode::kUnavailable)
-      return invalid_argument(
-          fmt::format("the application did not start within {}: {}. If it needs longer, raise start_timeout "
-                      "in system.yaml. If it needs a host outside the copy, list that under `allow`",
-                      to_text(start_limit_), up.error().message));
-    for (std::size_t i = 0; up.ok() && i < members_.size(); ++i)
-      note_readiness(members_[i], workload_of_[i]->pod());
-    return up;
+    if (!up.ok()) return explain_delay(up);
+    std::vector<std::string> pods;
+    for (const Member& member : members_) {
+      note_readiness(member);
+      pods.push_back(fmt::format("{} is {}", node_name(member.node), member.pod));
+    }
+    application_.notes.push_back(fmt::format("among its pods, {}", fmt::join(pods, ", ")));
+    return {};
   }
 
-  void note_readiness(const Member& member, const json::value& pod) {
+  void note_readiness(const Member& member) {
     constexpr std::int64_t kUsualPeriodSeconds = 10;
-    const json::value& probe = part_at(default_container(pod), "/readinessProbe");
+    const json::value workload =
+        read_json(std::ranges::find(application_.components, member.workload.name, &Component::name)->spec);
+    const json::value& probe =
+        part_at(default_container(part_at(workload, "/spec/template")), "/readinessProbe");
     if (probe.is_null()) return;
     if (!pod_of(member).ready)
       return application_.notes.push_back(options_.name_of(member.node) +
@@ -356,22 +325,24 @@ class ApplicationCopy final : public SupervisedPods {
   Status provide_agent(Member& member) override {
     member.agent = kCopyAgent;
     const Pod pod = pod_of(member);
-    if (member.pod_uid.empty() || member.pod_uid == pod.uid) return {};
-    // Its new pod may lack what the old one held.
-    return Error{ErrorCode::kUnsupported, fmt::format("pod {} was deleted during the run", member.pod)};
+    // Its new pod may lack what the old one held, and no fault of the plan would explain that.
+    if (!member.pod_uid.empty() && member.pod_uid != pod.uid && member.expected == 0)
+      return Error{ErrorCode::kUnsupported,
+                   fmt::format("the pod of {} was deleted during the run", node_name(member.node))};
+    return gate_.check_named(pod, member.node);
   }
 
   const Settings settings_;
   Application application_;
-  const Duration start_limit_;
-  std::deque<Workload> workloads_;
-  std::vector<const Workload*> workload_of_;  ///< each node
-  std::vector<std::string> allowed_;
-  std::map<std::string, std::vector<std::string>> service_addresses_;  ///< by component
-  std::map<std::string, std::string> told_;  ///< the peers, by the id of the agent's container
-  std::vector<NodeId> ready_at_start_;       ///< of those with a readiness probe
+  const RenderNext render_next_;
+  std::vector<Upgrade> upgrades_;
+  ApiWaiter waiter_{api_};
+  Installer installer_{patience()};
+  CopyGate gate_;
+  std::map<NodeId, std::string> filed_;  ///< what pod_file has
+  std::vector<NodeId> ready_at_start_;   ///< of those with a readiness probe
   Duration probe_time_;
-  ObstacleWatch obstacles_{api_, "",
+  ObstacleWatch obstacles_{api_, kAnyOwner,
                            [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
   bool made_ = false;
 };
@@ -381,15 +352,22 @@ class ApplicationCopy final : public SupervisedPods {
 Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings, Access access,
                                                         ClusterOptions options) {
   Access copy = access;
-  const Application& given = *options.system.application;
-  copy.name_space = given.lent_namespace.empty() ? docker::draw_run_name() : given.lent_namespace;
-  Api own(std::move(access));
-  Result<Application> application =
-      given.lent_namespace.empty() ? application_in(copy.name_space, given, settings, own) : given;
+  const std::shared_ptr<const Application> given = options.system.application;
+  const bool is_lent = !given->lent_namespace.empty();
+  copy.name_space = is_lent ? given->lent_namespace : docker::draw_run_name();
+  Api own(access);
+  const Rendering first = is_lent ? Rendering() : rendering_for(copy.name_space, own);
+  Result<Application> application = is_lent ? *given : application_in(first, *given, settings, own);
   if (!application.ok()) return application.error();
   application->notes.push_back("the copy is in the namespace " + copy.name_space);
+  const auto render_next = [first, given, settings, access](const NextRelease& next,
+                                                            std::optional<std::vector<std::string>> flags) {
+    Api api(access);
+    return application_in({first.name_space, first.version, first.apis, next, std::move(flags)}, *given,
+                          settings, api);
+  };
   auto cluster = std::make_unique<ApplicationCopy>(settings, std::move(options), std::move(copy),
-                                                   *std::move(application));
+                                                   *std::move(application), render_next);
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return std::unique_ptr<Cluster>(std::move(cluster));
 }

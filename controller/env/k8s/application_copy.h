@@ -1,6 +1,7 @@
 #pragma once
-// A private copy of an application in a fresh namespace, which goes with the run. application_pods.h says how
-// its pods differ from the original's.
+// A private copy of an application in a fresh namespace, which goes with the run. It is a real release: its
+// workloads, budgets, probes and hooks are Kubernetes' own. application_pods.h says what its pods get
+// besides.
 
 #include "controller/env/cluster.h"
 #include "controller/env/k8s/api.h"

@@ -1,5 +1,6 @@
 #include "controller/env/k8s/application_pods.h"
 
+#include "common/prng.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/k8s/pod_spec.h"
@@ -54,8 +55,6 @@ json::object ordered_container(const char* name, const Settings& settings, const
   json::object container = bare_container(
       name, settings.image, {"ordeal-supervisor", "--orders", fmt::format("{}/{}", kBundleFolder, orders)},
       capabilities);
-  container["env"] =
-      json::parse(R"([{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}])");
   mount(container, kCopyBundle, kBundleFolder);
   mount(container, "ordeal-shared", kSharedFolder);
   mount(container, "ordeal-programs", kCopiedPrograms);
@@ -69,6 +68,10 @@ void supervise_container(json::object& container, const NodeSite& site, const En
   command.insert(command.end(), entrypoint.command.begin(), entrypoint.command.end());
   container["command"] = json::value_from(command);
   container.erase("args");
+  if (Words hook = words_in(container, "/lifecycle/preStop/exec/command"); !hook.empty()) {
+    hook.insert(hook.begin(), {command.front(), "--pre-stop", site.pid_file});
+    container["lifecycle"].at("preStop").at("exec").at("command") = json::value_from(hook);
+  }
   mount(container, "ordeal-shared", kSharedFolder);
   mount(container, "ordeal-programs", kCopiedPrograms);
 }
@@ -143,6 +146,11 @@ NodeSite site_in_workload(const json::value& workload) {
       {}, {}, folder, folder + "/pid.json", "", data == nullptr ? "no-data" : text_at(*data, "/mountPath")};
 }
 
+std::string orders_of_workload(const json::value& workload) {
+  if (text_at(workload, "/kind") == "Job") return "job.agent";
+  return fmt::format("{:016x}.agent", stable_hash(site_in_workload(workload).data_folder));
+}
+
 json::object copy_template(const json::value& workload, const Settings& settings,
                            const Entrypoint* entrypoint, const ClusterOptions* options) {
   json::object pod = os::object_at(workload, "/spec/template");
@@ -158,9 +166,10 @@ json::object copy_template(const json::value& workload, const Settings& settings
         supervise_container(each.as_object(), site_in_workload(workload), *entrypoint, options);
     }
   }
-  const std::string orders = entrypoint == nullptr ? kJobOrders : "$(POD)";
-  json::object agent =
-      ordered_container(kCopyAgent, settings, orders + ".agent", agent_capabilities(entrypoint != nullptr));
+  json::object agent = ordered_container(kCopyAgent, settings, orders_of_workload(workload),
+                                         agent_capabilities(entrypoint != nullptr));
+  // Without a request it has the least weight, and stops answering on a busy machine.
+  agent["resources"] = json::parse(R"({"requests": {"cpu": "20m"}})");
   agent["restartPolicy"] = "Always";
   if (const json::value* data = find_data_mount(workload); data != nullptr && entrypoint != nullptr)
     list_in(agent, "volumeMounts").push_back(*data);
@@ -172,8 +181,6 @@ json::object copy_template(const json::value& workload, const Settings& settings
   list_in(spec, "volumes")
       .push_back(json::object{{"name", kCopyBundle}, {"secret", json::object{{"secretName", kCopyBundle}}}});
   spec["shareProcessNamespace"] = true;
-  // Only the end of the run deletes a pod. The fault `shutdown` gets the declared period.
-  spec["terminationGracePeriodSeconds"] = 1;
   if (!pod["metadata"].is_object()) pod["metadata"].emplace_object();
   apply_pod_settings(settings.pods, pod);
   return pod;

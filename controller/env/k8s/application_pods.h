@@ -1,5 +1,6 @@
 #pragma once
-// The pods of a private copy of an application, in JSON. Pure. A pod keeps what its template says, and gets:
+// The pods of a private copy of an application, in JSON. Pure. The template of each workload keeps
+// what it says, so these are in every pod that Kubernetes makes from it:
 //
 //   1. An agent as its first sidecar, which confines the pod to the copy.
 //   2. An init container that waits for that, and then copies the supervisor into a volume.
@@ -20,8 +21,6 @@ inline constexpr const char* kCopyInstaller = "ordeal-install";
 inline constexpr const char* kEntrypointReader = "ordeal-reader";
 /// The name of the Secret with the agents' orders.
 inline constexpr const char* kCopyBundle = "ordeal-bundle";
-/// In place of a pod's name, for the orders of all jobs' agents.
-inline constexpr const char* kJobOrders = "ordeal-job";
 
 /// What only the image and the container runtime know.
 struct Entrypoint {
@@ -38,6 +37,9 @@ struct Entrypoint {
 
 /// The folders of the node in a pod of this workload.
 [[nodiscard]] NodeSite site_in_workload(const json::value& workload);
+
+/// The key of its agents' orders in the bundle. Workloads whose agents do the same share it.
+[[nodiscard]] std::string orders_of_workload(const json::value& workload);
 
 /// The workload's pod template for the copy. `entrypoint`: null for a job, which needs no supervisor.
 [[nodiscard]] json::object copy_template(const json::value& workload, const Settings& settings,

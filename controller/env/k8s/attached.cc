@@ -1,18 +1,18 @@
 #include "controller/env/k8s/attached.h"
 
 #include "controller/env/container/caretaker.h"
+#include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/attach_label.h"
 #include "controller/env/k8s/extra_agents.h"
 #include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/moment.h"
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/target.h"
+#include "controller/plan/listed_faults.h"
 #include "os/clocks.h"
-#include "os/fd.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include <sys/timerfd.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -29,30 +29,6 @@ constexpr std::int64_t kGraceSecondsMax = 30;
 
 constexpr Duration kProcessLease = seconds(10);
 constexpr Duration kProcessLeaseAgain = seconds(2);
-
-/// `co_await Moment(transport)` lets the run go on for a twentieth of a second.
-class Moment {
- public:
-  explicit Moment(Transport& transport)
-      : transport_(transport), timer_(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC)) {}
-  Moment(const Moment&) = delete;
-  Moment& operator=(const Moment&) = delete;
-  ~Moment() {
-    if (timer_.open()) transport_.unwatch(timer_.get());
-  }
-
-  [[nodiscard]] bool await_ready() const { return !timer_.open(); }
-  void await_suspend(std::coroutine_handle<> handle) {
-    const itimerspec once{{}, {0, milliseconds(50).ns()}};
-    ::timerfd_settime(timer_.get(), 0, &once, nullptr);
-    transport_.watch(timer_.get(), [handle] { handle.resume(); });
-  }
-  void await_resume() const {}
-
- private:
-  Transport& transport_;
-  os::Fd timer_;
-};
 
 /// Asks this run's agents to heal and to end, which Kubernetes cannot make them do. One that is starting is
 /// waited for. One that starts later hears from nobody, and ends.
@@ -78,7 +54,8 @@ class AttachedSet final : public PodCluster {
   AttachedSet(std::string image, ClusterOptions options, Access access)
       : PodCluster(std::move(options), std::move(access)),
         image_(std::move(image)),
-        has_agents_(options_.plan == nullptr || needs_agents(*options_.plan)) {}
+        has_agents_(options_.plan == nullptr || needs_agents(*options_.plan)),
+        changes_(options_.plan != nullptr && has_changes(*options_.plan)) {}
   // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
   ~AttachedSet() override {
     // After a start that failed, too, the user has to hear what stays in the pods.
@@ -106,16 +83,18 @@ class AttachedSet final : public PodCluster {
     caretaker_ = docker::Caretaker([this] {
       Api own(api_.access());
       PodWatch pods(own, target_.selector);
-      static_cast<void>(send_agents_away(pods, run_, token_).ok());  // Ignored: there is nobody left to tell.
+      static_cast<void>(unscale(own));  // Ignored, as is the next: there is nobody left to tell.
+      static_cast<void>(send_agents_away(pods, run_, token_).ok());
     });
-    Status ready = has_agents_ ? claim() : Status();
+    Status ready = changes_ ? follow_services() : Status();
+    if (ready.ok() && has_agents_) ready = claim();
     if (ready.ok()) ready = meet_agents();
     return ready.ok() && has_extra_agents() ? meet_extra_agents() : ready;
   }
 
   std::vector<std::string> stop() override {
-    std::vector<std::string> left;
-    if (!std::exchange(attached_, false)) return left;
+    if (!std::exchange(attached_, false)) return {};
+    std::vector<std::string> left = unscale(api_);
     if (Status gone = send_agents_away(*watch_, run_, token_); !gone.ok())
       left.push_back(gone.error().message);
     caretaker_.dismiss();
@@ -269,6 +248,10 @@ class AttachedSet final : public PodCluster {
     std::uint64_t pauses = 0;  ///< so far
     bool asks_agents = false;  ///< the last fault was a pause, which the kubelet cannot see
   };
+
+  [[nodiscard]] std::vector<std::string> unscale(Api& api) const {
+    return changes_ ? restore_own_replicas(api, target_.workloads, controller_) : std::vector<std::string>();
+  }
 
   [[nodiscard]] bool has_extra_agents() const { return traces_ && !target_.more_containers.empty(); }
 
@@ -568,6 +551,8 @@ class AttachedSet final : public PodCluster {
 
   const std::string image_;
   const bool has_agents_;
+  const bool changes_;  ///< the plan has planned changes
+  const std::string controller_ = docker::controller_name();
   Target target_;
   bool traces_ = false;
   bool duplicates_ = false;

@@ -7,6 +7,7 @@
 #include "os/percent.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <poll.h>
 
@@ -67,7 +68,26 @@ Status create_namespace(Api& api, const std::string& job) {
 
 Status remove_namespace(Api& api) {
   const auto answer = api.ask({"DELETE", fmt::format("{}/{}", kNamespaces, api.access().name_space)});
-  return answer.ok() || answer.error().code == ErrorCode::kNotFound ? Status() : answer.error();
+  if (!answer.ok()) return answer.error().code == ErrorCode::kNotFound ? Status() : answer.error();
+  // Ignored: the pods then only take their whole grace periods.
+  static_cast<void>(api.ask({"DELETE", api.path("pods"), R"({"gracePeriodSeconds":1})"}).ok());
+  return {};
+}
+
+std::string retained_volumes_text(Api& api) {
+  const auto answer = api.ask({"GET", api.path("persistentvolumeclaims")});
+  const json::value claims = read_json(answer.ok() ? *answer : "");
+  std::vector<std::string> names;
+  for (const json::value& claim : list_at(claims, "/items")) {
+    const std::string name = text_at(claim, "/spec/volumeName");
+    if (name.empty()) continue;
+    const auto volume = api.ask({"GET", "/api/v1/persistentvolumes/" + os::percent_encode(name)});
+    if (volume.ok() && text_at(read_json(*volume), "/spec/persistentVolumeReclaimPolicy") == "Retain")
+      names.push_back(name);
+  }
+  if (names.empty()) return {};
+  return fmt::format("the storage class retains the copy's volumes. Remove them with `kubectl delete pv {}`",
+                     fmt::join(names, " "));
 }
 
 Status empty_namespace(Api& api) {
@@ -78,7 +98,8 @@ Status empty_namespace(Api& api) {
           "metadata.name!={},metadata.name!=default,metadata.name!=kube-root-ca.crt", kLoanBinding));
   const MonotonicTime end = os::monotonic_now() + kEmptyLimit;
   // What makes pods goes first, and what they use goes last.
-  for (const char* kind : {"statefulsets", "jobs", "pods", "persistentvolumeclaims", "services", "configmaps",
+  for (const char* kind : {"deployments", "replicasets", "statefulsets", "jobs", "pods",
+                           "poddisruptionbudgets", "persistentvolumeclaims", "services", "configmaps",
                            "secrets", "rolebindings", "roles", "serviceaccounts"}) {
     for (;; ::poll(nullptr, 0, kLookEveryMs)) {
       const auto left = api.ask({"GET", api.path(kind + others)});
@@ -95,9 +116,31 @@ Status empty_namespace(Api& api) {
   return {};
 }
 
-Result<Application> application_in(const std::string& name_space, const Application& application,
+Rendering rendering_for(const std::string& name_space, Api& api) {
+  const auto get = [&](const std::string& path) {
+    const auto answer = api.ask({"GET", path});
+    return read_json(answer.ok() ? *answer : "");  // Ignored: Helm then has its defaults.
+  };
+  Rendering rendering{name_space, text_at(get("/version"), "/gitVersion")};
+  std::vector<std::string> versions = {"v1"};
+  const json::value groups = get("/apis");
+  for (const json::value& group : list_at(groups, "/groups")) {
+    for (const json::value& version : list_at(group, "/versions"))
+      versions.push_back(text_at(version, "/groupVersion"));
+  }
+  std::set<std::string> apis(versions.begin(), versions.end());
+  for (const std::string& version : versions) {
+    const json::value offered = get((version == "v1" ? "/api/" : "/apis/") + version);
+    for (const json::value& resource : list_at(offered, "/resources"))
+      apis.insert(version + "/" + text_at(resource, "/kind"));
+  }
+  rendering.apis.assign(apis.begin(), apis.end());
+  return rendering;
+}
+
+Result<Application> application_in(const Rendering& rendering, const Application& application,
                                    const Settings& settings, Api& own) {
-  Result<Application> copy = application.for_namespace(name_space);
+  Result<Application> copy = application.render(rendering);
   if (!copy.ok()) return copy;
   if (!copy->refusal.empty()) return invalid_argument(copy->refusal);
   std::set<std::string> names(settings.pods.pull_secrets.begin(), settings.pods.pull_secrets.end());

@@ -18,13 +18,16 @@ namespace ordeal::env::k8s {
 /// `job`: that it is lent to; empty: none.
 [[nodiscard]] Status create_namespace(Api& api, const std::string& job);
 [[nodiscard]] Status remove_namespace(Api& api);
+/// A sentence on the volumes of its claims that will outlast it. Empty: none will, or we may not ask.
+[[nodiscard]] std::string retained_volumes_text(Api& api);
 /// Removes a copy, and waits until its pods and volumes are gone.
 [[nodiscard]] Status empty_namespace(Api& api);
 
-/// As it is to be created in that namespace, with the pull secrets that it needs from the one of `own`.
-[[nodiscard]] Result<Application> application_in(const std::string& name_space,
-                                                 const Application& application, const Settings& settings,
-                                                 Api& own);
+/// With the version and the APIs of the cluster, as far as that tells them.
+[[nodiscard]] Rendering rendering_for(const std::string& name_space, Api& api);
+/// As it is to be created, with the pull secrets that it needs from the namespace of `own`.
+[[nodiscard]] Result<Application> application_in(const Rendering& rendering, const Application& application,
+                                                 const Settings& settings, Api& own);
 
 /// Makes a namespace, and lets the Job's account administer it. The Job is in the namespace of `own`.
 [[nodiscard]] Status lend_namespace(Api& own, const std::string& job, const std::string& name_space);

@@ -4,6 +4,7 @@
 #include "controller/env/k8s/place.h"
 #include "controller/env/k8s/pod_settings.h"
 #include "controller/env/namespaces.h"
+#include "controller/plan/listed_faults.h"
 
 #include <fmt/format.h>
 
@@ -104,7 +105,8 @@ Result<RemoteRuns> hand_to_job(const Access& access, const Settings& settings, c
   if (runs.dry_run) return RemoteRuns();
   Result<Orders> orders = job_orders(settings, attach, runs);
   if (!orders.ok()) return orders.error();
-  const JobOptions job{settings, attach, *std::move(orders), runs.limit, nullptr, nullptr, handed};
+  const JobOptions job{settings, attach, *std::move(orders),    runs.limit, nullptr,
+                       nullptr,  handed, has_changes(runs.plan)};
   return RemoteRuns([access, job, runs] { return run_as_job(access, job, runs); });
 }
 

@@ -46,7 +46,7 @@ bool pods_would_return(Api& api, const std::string& attach) {
 
 Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
   const bool attaches = !options.attach.empty();
-  Rights wanted;
+  Rights wanted = options.changes ? rights_for_changes() : Rights();
   if (attaches && pods_would_return(api, options.attach)) wanted.push_back({"pods", {"delete"}});
   if (options.attach.starts_with("pods/")) wanted.push_back({"daemonsets", {"get"}});
   const Result<Rights> rights = rights_of_controller(api, options.settings, options.attach, wanted);

@@ -23,6 +23,7 @@ struct JobOptions {
   std::function<void(const std::string& line)> on_line;
   std::function<Status(const FolderReceiver& store)> on_store;
   std::vector<SecretSource> secrets = {};
+  bool changes = false;  ///< the plan has planned changes
 };
 
 /// What a run needs, and those of `wanted` that we have. RBAC lets nobody grant more.

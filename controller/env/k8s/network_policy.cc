@@ -30,22 +30,6 @@ bool list_has_text(const json::array& list, const std::string& text) {
                      [&](const json::value& item) { return text_at(item, "") == text; });
 }
 
-bool selector_takes(const json::value& selector, const std::map<std::string, std::string>& labels) {
-  for (const auto& wanted : os::object_at(selector, "/matchLabels")) {
-    const auto label = labels.find(std::string(wanted.key()));
-    if (label == labels.end() || label->second != text_at(wanted.value(), "")) return false;
-  }
-  for (const json::value& expression : list_at(selector, "/matchExpressions")) {
-    const auto label = labels.find(text_at(expression, "/key"));
-    const std::string operation = text_at(expression, "/operator");
-    const bool by_value = operation == "In" || operation == "NotIn";
-    const bool has =
-        label != labels.end() && (!by_value || list_has_text(list_at(expression, "/values"), label->second));
-    if (has != (operation == "In" || operation == "Exists")) return false;
-  }
-  return true;
-}
-
 /// An address that is not known is only in 0.0.0.0/0.
 bool cidr_holds(const std::string& cidr, const std::string& ipv4) {
   const std::size_t slash = cidr.find('/');
@@ -97,6 +81,22 @@ bool some_rule_allows(const std::vector<const json::value*>& policies, TrafficDi
 }
 
 }  // namespace
+
+bool selector_takes(const json::value& selector, const std::map<std::string, std::string>& labels) {
+  for (const auto& wanted : os::object_at(selector, "/matchLabels")) {
+    const auto label = labels.find(std::string(wanted.key()));
+    if (label == labels.end() || label->second != text_at(wanted.value(), "")) return false;
+  }
+  for (const json::value& expression : list_at(selector, "/matchExpressions")) {
+    const auto label = labels.find(text_at(expression, "/key"));
+    const std::string operation = text_at(expression, "/operator");
+    const bool by_value = operation == "In" || operation == "NotIn";
+    const bool has =
+        label != labels.end() && (!by_value || list_has_text(list_at(expression, "/values"), label->second));
+    if (has != (operation == "In" || operation == "Exists")) return false;
+  }
+  return true;
+}
 
 NetworkPolicies::NetworkPolicies(json::array policies, std::map<std::string, std::string> namespace_labels)
     : policies_(std::move(policies)), namespace_labels_(std::move(namespace_labels)) {}

@@ -14,6 +14,10 @@
 
 namespace ordeal::env::k8s {
 
+/// `selector`: with matchLabels and matchExpressions.
+[[nodiscard]] bool selector_takes(const boost::json::value& selector,
+                                  const std::map<std::string, std::string>& labels);
+
 struct NetworkPort {
   std::string protocol = "TCP";
   std::int64_t number = 0;  ///< 0, in a policy that is to be added: all

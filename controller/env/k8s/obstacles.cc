@@ -111,7 +111,8 @@ std::vector<Obstacle> find_obstacles(Api& api, const std::string& owner, const P
       found.push_back(*std::move(obstacle));
   }
   if (owner.empty()) return found;
-  const std::string fields = os::percent_encode("reason=FailedCreate,involvedObject.name=" + owner);
+  const std::string fields =
+      os::percent_encode("reason=FailedCreate" + (owner == kAnyOwner ? "" : ",involvedObject.name=" + owner));
   const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + fields)});
   if (!answer.ok()) return found;  // Ignored: the permission is optional.
   const json::value events = read_json(*answer);

@@ -28,6 +28,9 @@ struct Obstacle {
 /// `proven`: the containers that have started in some pod like this one, so that their image can be pulled.
 [[nodiscard]] std::optional<Obstacle> obstacle_of(const Pod& pod, const std::set<std::string>& proven = {});
 
+/// As `owner`: all in the namespace.
+inline constexpr const char* kAnyOwner = "*";
+
 /// Of the Job or StatefulSet called `owner`, whose pods `watch` follows. Waits for the API server. A refusal
 /// to create a pod is known only from events, so it is left out without `events`: list, and for an empty
 /// `owner`.

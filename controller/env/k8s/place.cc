@@ -8,6 +8,7 @@
 #include "controller/env/k8s/attached.h"
 #include "controller/env/k8s/briefing.h"
 #include "controller/env/k8s/copy_namespace.h"
+#include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/k8s/obstacles.h"
 #include "controller/env/k8s/pod_cluster.h"
@@ -48,7 +49,7 @@ FaultSupport support_of_own_pods() {
                            "power", "dependency", "reject", "request", "dns"})
     support.kinds[kind] = {
         true, "if the Kubernetes nodes support it. Ordeal asks the agents before the load starts", {}};
-  support.file_calls = Status();
+  support.file_calls = support.places = Status();
   return support;
 }
 
@@ -81,14 +82,42 @@ Result<FaultSupport> examine_cluster(const Settings& settings, const Result<Acce
   if (fit.ok() && application.lent_namespace.empty()) fit = try_namespace(api);
   if (!fit.ok()) return fit.error();
   FaultSupport support = support_of_own_pods();
+  support.leave_to_platform();
+  if (!application.render)
+    support.kinds["upgrade"] = {false, "a pod of --parallel has neither Helm nor the chart. Use --jobs", {}};
   support.unseen = {
       "whether the cluster admits the objects and can pull the images, and their entrypoints",
       "whether the application starts without anything outside its copy, and whether its entry answers"};
   return support;
 }
 
-Result<Target> examine_target(const Settings& settings, const Result<Access>& access,
-                              const std::string& what) {
+/// A run that was killed together with its caretaker may have left a Deployment scaled.
+Result<Target> with_replicas_restored(Api& api, const std::string& what, Target target) {
+  if (const auto label = check_attach_label(api, target.pods); !label.ok()) return label.error();
+  std::vector<WorkloadName> restored;
+  for (const WorkloadName& workload : target.workloads) {
+    const Result<bool> undone = restore_replicas(api, workload, "");
+    if (!undone.ok()) return undone.error();
+    if (!*undone) continue;
+    std::fprintf(stderr, "note: an earlier run left Deployment %s scaled, which is now undone\n",
+                 workload.name.c_str());
+    restored.push_back(workload);
+  }
+  if (restored.empty()) return target;
+  const Status settled = PodWatch(api, target.selector).wait_until(kPodStartLimit, [&]() -> Status {
+    for (const WorkloadName& workload : restored) {
+      const auto object = api.ask({"GET", api.path(resource_of(workload))});
+      if (!object.ok()) return object.error();
+      if (!read_workload(read_json(*object)).is_settled)
+        return not_yet(workload.name + " is still being scaled");
+    }
+    return {};
+  });
+  return settled.ok() ? find_target(api, what) : settled.error();
+}
+
+Result<Target> examine_target(const Settings& settings, const Result<Access>& access, const std::string& what,
+                              bool may_tidy) {
   if (!access.ok()) return access.error();
   Api api(*access);
   // The namespace first, so that nobody is told to ask for permissions where attaching is forbidden.
@@ -99,9 +128,11 @@ Result<Target> examine_target(const Settings& settings, const Result<Access>& ac
   std::erase_if(rights, [](const Right& right) { return right.resource == "pods/ephemeralcontainers"; });
   if (!agents.ok() && !check_rights(api, rights, "ordeal-attach", optional).ok()) return agents.error();
   auto target = find_target(api, what);
+  if (target.ok() && may_tidy) target = with_replicas_restored(api, what, *std::move(target));
   if (!target.ok()) return target;
   if (const auto label = check_attach_label(api, target->pods); !label.ok()) return label.error();
   heed_quota(api, *target);
+  heed_changes(api, *target);
   if (agents.ok()) agents = check_image_given(settings);
   target->admits_agents = agents.ok() ? heed_policy(api, *target, settings.image) : agents;
   return target;
@@ -228,8 +259,9 @@ void configure_place(Place& place, PlaceSettings& all, const std::string& attach
     return;
   }
   const auto target = std::make_shared<Target>();  // nodes_of is asked first
-  place.nodes_of = [settings, access, target](const std::string& what) -> Result<std::vector<std::string>> {
-    auto found = examine_target(settings, access, what);
+  place.nodes_of = [settings, access, target,
+                    may_tidy = place.may_tidy](const std::string& what) -> Result<std::vector<std::string>> {
+    auto found = examine_target(settings, access, what, may_tidy);
     if (!found.ok()) return found.error();
     *target = *std::move(found);
     std::vector<std::string> names;

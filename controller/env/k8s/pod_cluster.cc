@@ -6,6 +6,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/fault_support.h"
+#include "controller/env/k8s/change_injector.h"
 #include "controller/env/k8s/fault_events.h"
 #include "controller/env/k8s/manifests.h"
 #include "controller/env/replica_end.h"
@@ -30,7 +31,11 @@ void append_lines(const std::string& file, const std::vector<std::string>& lines
 }  // namespace
 
 PodCluster::PodCluster(ClusterOptions options, Access access)
-    : options_(std::move(options)), api_(std::move(access)), run_(docker::draw_run_name()) {}
+    : options_(std::move(options)), api_(std::move(access)), run_(docker::draw_run_name()) {
+  if (options_.plan == nullptr) return;
+  patience_ = std::max(patience_, options_.plan->system.start_timeout);
+  entries_ = options_.plan->client.policy.nodes;
+}
 
 Status PodCluster::watch(const std::string& selector, const std::vector<std::string>& pods,
                          const std::vector<std::string>& containers, const std::vector<std::string>& more) {
@@ -45,6 +50,9 @@ Status PodCluster::watch(const std::string& selector, const std::vector<std::str
     Member& member = members_.emplace_back(api_, !options_.attach.empty());
     member.node = endpoints_[i].node;
     member.pod = pods[i];
+    member.workload = pod_of(member).owner;
+    const Pod pod = pod_of(member);
+    for (const auto& [name, container] : pod.containers) other_ends_.insert(container.ended_id);
     member.container = containers.at(containers.size() == 1 ? 0 : i);
     member.known_end = pod_of(member).container(member.container).ended_id;
     for (const std::string& name : more)
@@ -56,9 +64,16 @@ Status PodCluster::watch(const std::string& selector, const std::vector<std::str
 
 void PodCluster::poll_pods() {
   watch_->poll();
+  if (entry_) entry_->poll();
   for (Member& member : members_) {
-    if (auto next = succession_.take_successor(member.pod, watch_->pods())) member.pod = *std::move(next);
+    const WorkloadName rolled = is_copy() || member.expected > 0 ? member.workload : WorkloadName();
+    if (auto next = succession_.take_successor(member.pod, watch_->pods(), rolled))
+      member.pod = *std::move(next);
+    const auto pod = watch_->pods().find(member.pod);
+    member.was_ready = member.was_ready || (pod != watch_->pods().end() && pod->second.ready);
+    member.has_entered = member.has_entered || (entry_ && entry_->has(member.pod));
   }
+  on_pods();
 }
 
 Status PodCluster::check_running(const Member& member) const {
@@ -100,7 +115,7 @@ Status PodCluster::find_agent(Member& member) {
 FaultInjectorFactory PodCluster::injector(Cluster& cluster, NodeApi nodes) {
   auto& pods = dynamic_cast<PodCluster&>(cluster);
   return with_fault_events(
-      agent_injector(cluster, nodes),
+      with_changes(agent_injector(cluster, nodes), pods, pods.api_.access()),
       {pods.api_.access(), pods.run_, [&pods](NodeId node) { return pods.pod_of(pods.member_of(node)); }});
 }
 
@@ -137,6 +152,7 @@ Status PodCluster::meet_agents() {
     }
     return all;
   });
+  if (met.ok()) met = learn_zones();
   if (!has_agents()) return met;
   if (met.ok()) met = tell_agents("PUT", "/peers", peers_body(endpoints_));
   return met.ok() ? check_agents() : met;
@@ -153,8 +169,8 @@ Status PodCluster::check_agents() const {
   for (std::size_t i = 0; i < answers.size(); ++i) {
     auto support = parse_fault_support(answers[i].body);
     if (!support.ok()) return answer_error(answers[i], members_[i].node);
-    if (!options_.attach.empty())
-      support->kinds["delete-pod"].available = true;  // No agent has a part in it.
+    support->leave_to_platform();
+    support->runs_commands = true;  // They need no agent either.
     if (const auto problem = support->find_problem(*options_.plan))
       return invalid_argument(
           fmt::format("in pod {}: {} {}", members_[i].pod, problem->path, problem->message));
@@ -193,6 +209,7 @@ void PodCluster::poll() {
       append_lines(log_of(member, "node-" + more.name), more.log.take(pod, more.name));
       note_end(member, pod, more.name, more.known_end);
     }
+    if (judges_kubelet()) note_other_ends(member, pod);
   }
 }
 
@@ -204,6 +221,7 @@ void PodCluster::note_end(const Member& member, const Pod& pod, const std::strin
   if (node.ended_id.empty() || node.ended_id == known_end || striking) return;
   known_end = node.ended_id;
   if (pod.deleted || node.end_reason.ends_with("Unknown")) return;
+  if (judges_kubelet() && note_kubelet_end(member, pod, container)) return;
   bool outside = node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
   // A program may answer the kubelet's SIGTERM with any exit code. The load waits for this one question: an
   // end that was told later could miss the history.
@@ -264,7 +282,7 @@ std::optional<MonotonicTime> PodCluster::started_unasked(NodeId node) const {
 void PodCluster::note_search(Member& member) {
   const MonotonicTime at = os::monotonic_now();
   const auto is_away = [at](const Member& one) { return at - one.sought < seconds(3); };
-  if (std::exchange(member.killed, false)) {
+  if (std::exchange(member.killed, false) || member.expected > 0) {
     member.strayed = false;
   } else if (!is_away(member)) {
     member.strayed = true;
@@ -273,7 +291,12 @@ void PodCluster::note_search(Member& member) {
   if (2 * std::count_if(members_.begin(), members_.end(), is_away) < std::ssize(members_) ||
       !std::exchange(member.strayed, false))
     return;
-  const std::string how = "the loss of its pod, which left no majority";
+  // An attached agent has the least weight on its machine's processors, and cannot be given more.
+  const std::string how =
+      pod_of(member).ready && pod_of(member).runs(member.agent)
+          ? "the silence of its agent, which left no majority. Kubernetes says that its pod "
+            "runs, so its machine is either lost or too busy"
+          : "the loss of its pod, which left no majority";
   deaths_.push_back({member.node, how, NodeDeath{member.node, how, "", true}});
 }
 
@@ -326,12 +349,20 @@ std::vector<std::string> PodCluster::logs() const {
 
 void SupervisedPods::on_node_line(Member& member, const std::string& line) {
   const auto end = read_end_of_any_release(line);
-  if (end && end->restarted) ++restarts_[member.node];
+  if (!end) return;
+  const Pod pod = pod_of(member);
+  if (end->out_of_memory && judges_kubelet() && !pod.container(member.container).memory_limit.empty())
+    note_memory_end(member, pod, member.container);
+  if (end->restarted) {
+    ++restarts_[member.node];
+    member.restarted = os::monotonic_now();
+  }
   const std::string log = log_of(member, "node");
   std::optional<NodeDeath> death = replica_death(member.node, end, log);
-  if (!death) return;
-  const Pod pod = pod_of(member);
-  if (death->outside && (pod.deleted || pod.uid != member.pod_uid)) return;
+  // The end of the whole container is told when the kubelet reports it.
+  if (!death || (death->outside && (end->with_container || pod.deleted || pod.uid != member.pod_uid))) return;
+  constexpr Duration kLogDelayMax = seconds(30);
+  death->lead = kLogDelayMax;
   deaths_.push_back(
       {member.node,
        fmt::format("the replica ended with {}; the end of {}:\n{}", death->how, log, os::tail(log)), death});

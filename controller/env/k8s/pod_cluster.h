@@ -7,7 +7,9 @@
 #include "controller/env/container/caretaker.h"
 #include "controller/env/faults/agent_injector.h"
 #include "controller/env/faults/runtime.h"
+#include "controller/env/k8s/change.h"
 #include "controller/env/k8s/log_stream.h"
+#include "controller/env/k8s/service_entry.h"
 #include "controller/env/k8s/services.h"
 #include "controller/env/k8s/succession.h"
 
@@ -18,7 +20,7 @@
 
 namespace ordeal::env::k8s {
 
-class PodCluster : public Cluster, public NodeRuntime {
+class PodCluster : public Cluster, public NodeRuntime, public Release {
  public:
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
   [[nodiscard]] const std::string& token() const override { return token_; }
@@ -41,8 +43,23 @@ class PodCluster : public Cluster, public NodeRuntime {
     return pod_of(member_of(node)).machine_address;
   }
 
-  /// As Place::injector: that of the agents, with an Event for each fault. Requires: `cluster` is a
-  /// PodCluster.
+  [[nodiscard]] bool is_replacing(NodeId node) const override {
+    return members_.at(node.value() - 1).expected > 0;
+  }
+  [[nodiscard]] std::string api_server_host() const override { return "kubernetes.default.svc"; }
+
+  [[nodiscard]] Result<std::string> route(NodeId node) override;
+  [[nodiscard]] Placement placement() const override;
+
+  [[nodiscard]] std::vector<Node> release_nodes() const override;
+  [[nodiscard]] const std::map<std::string, Pod>& current_pods() const override { return watch_->pods(); }
+  void expect_replacement(NodeId node, bool expected) override {
+    member_of(node).expected += expected ? 1 : -1;
+  }
+  [[nodiscard]] Duration patience() const override { return patience_; }
+
+  /// As Place::injector: that of the agents and the planned changes, with an Event for each fault. Requires:
+  /// `cluster` is a PodCluster.
   [[nodiscard]] static FaultInjectorFactory injector(Cluster& cluster, NodeApi nodes);
 
  protected:
@@ -61,7 +78,8 @@ class PodCluster : public Cluster, public NodeRuntime {
     Member(Api& api, bool attached) : node_log(api, attached), agent_log(api) {}
 
     NodeId node;
-    std::string pod;        ///< changes when the replacement of a pod has another name
+    std::string pod;  ///< changes when the replacement of a pod has another name
+    WorkloadName workload;
     std::string container;  ///< the node's
     std::string agent;      ///< name of its container
     std::string agent_id;   ///< of the container that the controller speaks to; empty: it is away
@@ -73,6 +91,10 @@ class PodCluster : public Cluster, public NodeRuntime {
     bool killed = false;    ///< by the plan, and not sought since
     bool strayed = false;   ///< it is sought though the plan did not end it, and the history does not say so
     MonotonicTime sought;   ///< last
+    int expected = 0;       ///< planned changes that may replace its pod
+    bool was_ready = false;
+    bool has_entered = false;                ///< its Service has had its pod, so its requests go through that
+    std::optional<MonotonicTime> restarted;  ///< its program, when the supervisor last did that
     LogStream node_log;
     LogStream agent_log;
     std::deque<Companion> companions;
@@ -85,6 +107,10 @@ class PodCluster : public Cluster, public NodeRuntime {
   [[nodiscard]] Status watch(const std::string& selector, const std::vector<std::string>& pods,
                              const std::vector<std::string>& containers,
                              const std::vector<std::string>& more = {});
+  /// From now on the load follows the Services of the nodes.
+  [[nodiscard]] Status follow_services();
+  /// kInvalidArgument: the plan targets a zone, but none is known.
+  [[nodiscard]] Status learn_zones();
   /// Until all agents run, know each other, and have said that they can do what the plan has.
   [[nodiscard]] Status meet_agents();
   /// Repeats a request to each agent until it says 200.
@@ -109,6 +135,11 @@ class PodCluster : public Cluster, public NodeRuntime {
   /// Does the next thing that gets the member an agent, without waiting. kUnavailable: not yet.
   [[nodiscard]] virtual Status provide_agent(Member& member) = 0;
   virtual void on_node_line(Member& /*member*/, const std::string& /*line*/) {}
+  /// After each look at the pods.
+  virtual void on_pods() {}
+  /// Whether what the kubelet does to a container is a result of the run. It is for an application.
+  [[nodiscard]] bool judges_kubelet() const { return !options_.node_names.empty(); }
+  void note_memory_end(const Member& member, const Pod& pod, const std::string& container);
 
   ClusterOptions options_;
   Api api_;
@@ -127,7 +158,15 @@ class PodCluster : public Cluster, public NodeRuntime {
   void greet_agents() const;
   void note_search(Member& member);
   void note_end(const Member& member, const Pod& pod, const std::string& container, std::string& known_end);
+  /// True: a probe or the memory limit has ended the container, and that is told.
+  bool note_kubelet_end(const Member& member, const Pod& pod, const std::string& container);
+  void note_other_ends(const Member& member, const Pod& pod);
 
+  Duration patience_ = kPodStartLimit;
+  std::vector<NodeId> entries_;  ///< the nodes that get requests; empty: all
+  std::optional<ServiceEntry> entry_;
+  std::map<std::string, std::string> zones_;  ///< by machine, if the machines may be read
+  std::set<std::string> other_ends_;  ///< ids of containers that are not a node's, whose end is no news
   Succession succession_{std::map<std::string, Pod>()};
 };
 

@@ -26,6 +26,11 @@ namespace ordeal::env {
   return named.is_null() ? os::part_at(pod, "/spec/containers/0") : named;
 }
 
+/// When Helm runs the object: "post-install,pre-upgrade". Empty: it is not a hook.
+[[nodiscard]] inline std::string helm_hooks(const boost::json::value& object) {
+  return os::text_at(object, "/metadata/annotations/helm.sh~1hook");
+}
+
 [[nodiscard]] inline bool selects_pod(const boost::json::value& service, const boost::json::value& pod) {
   const boost::json::object& selector = os::object_at(service, "/spec/selector");
   const boost::json::object& labels = os::object_at(pod, "/metadata/labels");

@@ -46,18 +46,36 @@ Container read_container(const json::value& status) {
   return container;
 }
 
+/// What lets the kubelet end a container.
+void read_limits(const json::value& spec, Pod& pod) {
+  Container& container = pod.containers[text_at(spec, "/name")];
+  container.is_sidecar = text_at(spec, "/restartPolicy") == "Always";
+  container.memory_limit = text_at(spec, "/resources/limits/memory");
+  container.probed =
+      part_at(spec, "/livenessProbe").is_object() || part_at(spec, "/startupProbe").is_object();
+  const json::value& probe = part_at(spec, "/livenessProbe");
+  container.patience =
+      seconds(std::max(number_at(probe, "/periodSeconds"), number_at(probe, "/timeoutSeconds")) *
+              (number_at(probe, "/failureThreshold") + 1));
+}
+
 Pod read_pod(const json::value& object) {
   Pod pod;
   pod.name = text_at(object, "/metadata/name");
   pod.uid = text_at(object, "/metadata/uid");
   pod.version = text_at(object, "/metadata/resourceVersion");
   pod.failed = text_at(object, "/status/phase") == "Failed";
+  pod.succeeded = text_at(object, "/status/phase") == "Succeeded";
+  pod.owner = controller_of(object);
+  for (const auto& label : os::object_at(object, "/metadata/labels"))
+    pod.labels[std::string(label.key())] = text_at(label.value(), "");
   pod.deleted = !text_at(object, "/metadata/deletionTimestamp").empty();
   pod.machine = text_at(object, "/spec/nodeName");
   pod.grace_seconds = number_at(object, "/spec/terminationGracePeriodSeconds");
   for (const json::value& owner : list_at(object, "/metadata/ownerReferences")) {
     const std::string kind = text_at(owner, "/kind");
-    if (flag_at(owner, "/controller") && (kind == "ReplicaSet" || kind == "DaemonSet"))
+    if (flag_at(owner, "/controller") &&
+        (kind == "ReplicaSet" || kind == "DaemonSet" || pod.owner.is_custom()))
       pod.lineage =
           text_at(owner, "/uid") + "/" + text_at(object, "/metadata/labels/controller-revision-hash");
   }
@@ -81,9 +99,8 @@ Pod read_pod(const json::value& object) {
     for (const json::value& status : list_at(object, kind))
       pod.containers[text_at(status, "/name")] = read_container(status);
   }
-  for (const json::value& spec : list_at(object, "/spec/containers")) {
-    if (part_at(spec, "/livenessProbe").is_object() || part_at(spec, "/startupProbe").is_object())
-      pod.containers[text_at(spec, "/name")].probed = true;
+  for (const char* kind : {"/spec/initContainers", "/spec/containers"}) {
+    for (const json::value& spec : list_at(object, kind)) read_limits(spec, pod);
   }
   return pod;
 }
@@ -105,14 +122,31 @@ Pod with_untold_ends(Pod pod, const Pod& before) {
 
 }  // namespace
 
+// A ReplicaSet of a Deployment is named after it, so that finding the Deployment needs no other permission.
+WorkloadName controller_of(const json::value& pod) {
+  for (const json::value& owner : list_at(pod, "/metadata/ownerReferences")) {
+    if (!flag_at(owner, "/controller")) continue;
+    const std::string version = text_at(owner, "/apiVersion");
+    const std::string kind = text_at(owner, "/kind");
+    const std::string name = text_at(owner, "/name");
+    if (version != "apps/v1" && version != "batch/v1")
+      return {fmt::format("{}.{}", kind, version.substr(0, version.find('/'))), name};
+    const std::string hash = "-" + text_at(pod, "/metadata/labels/pod-template-hash");
+    if (kind == "ReplicaSet" && hash.size() > 1 && name.ends_with(hash))
+      return {"Deployment", name.substr(0, name.size() - hash.size())};
+    return {kind, name};
+  }
+  return {};
+}
+
 Pod parse_pod(std::string_view text) {
   return read_pod(read_json(text));
 }
 
 std::string why_stopped(Api& api, const Pod& pod, const std::string& container) {
   const std::string fields =
-      fmt::format("reason=Killing,involvedObject.uid={},involvedObject.fieldPath=spec.containers{{{}}}",
-                  pod.uid, container);
+      fmt::format("reason=Killing,involvedObject.uid={},involvedObject.fieldPath=spec.{}{{{}}}", pod.uid,
+                  pod.container(container).is_sidecar ? "initContainers" : "containers", container);
   const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + os::percent_encode(fields))});
   if (!answer.ok()) return {};  // Ignored: then the exit code decides.
   const json::value events = read_json(*answer);
@@ -193,10 +227,10 @@ Status Pod::check_image(const std::string& called) const {
                           "add --pull-secret NAME.");
 }
 
-PodWatch::PodWatch(Api& api, const std::string& selector)
-    : api_(api), path_(api.path("pods?labelSelector=" + os::percent_encode(selector))) {}
+ListWatch::ListWatch(Api& api, const std::string& resource, const std::string& selector)
+    : api_(api), path_(api.path(resource + "?labelSelector=" + os::percent_encode(selector))) {}
 
-void PodWatch::poll() {
+void ListWatch::poll() {
   if (os::monotonic_now() < next_try_) return;
   const bool watching = !version_.empty();
   if (!request_) {
@@ -220,7 +254,7 @@ void PodWatch::poll() {
   if (watching || version_.empty()) next_try_ = os::monotonic_now() + kWatchAgain;
 }
 
-void PodWatch::take_list(const std::string& body) {
+void ListWatch::take_list(const std::string& body) {
   const json::value list = read_json(body);
   version_ = text_at(list, "/metadata/resourceVersion");
   if (version_.empty()) {
@@ -229,8 +263,17 @@ void PodWatch::take_list(const std::string& body) {
     return;
   }
   listed_ = true;
+  take_all(list_at(list, "/items"));
+}
+
+void PodWatch::take_one(const json::value& object, bool is_gone) {
+  const Pod changed = read_pod(object);
+  is_gone ? void(pods_.erase(changed.name)) : take_pod(changed, pod(changed.name));
+}
+
+void PodWatch::take_all(const json::array& objects) {
   std::map<std::string, Pod> before = std::exchange(pods_, {});
-  for (const json::value& item : list_at(list, "/items")) {
+  for (const json::value& item : objects) {
     const std::string name = text_at(item, "/metadata/name");
     take_pod(read_pod(item), before[name]);
   }
@@ -247,18 +290,17 @@ void PodWatch::take_pod(Pod changed, const Pod& before) {
   pods_[name] = with_untold_ends(std::move(changed), before);
 }
 
-void PodWatch::take_event(const std::string& line) {
+void ListWatch::take_event(const std::string& line) {
   if (version_.empty()) return;
   const json::value event = read_json(line);
   const std::string type = text_at(event, "/type");
   // An ERROR, such as 410, has no version, and so a new list follows.
   version_ = text_at(event, "/object/metadata/resourceVersion");
-  const Pod changed = read_pod(part_at(event, "/object"));
-  if (type == "ADDED" || type == "MODIFIED") take_pod(changed, pod(changed.name));
-  if (type == "DELETED") pods_.erase(changed.name);
+  if (type == "ADDED" || type == "MODIFIED" || type == "DELETED")
+    take_one(part_at(event, "/object"), type == "DELETED");
 }
 
-Status PodWatch::wait_until(Duration limit, const std::function<Status()>& reached) {
+Status ListWatch::wait_until(Duration limit, const std::function<Status()>& reached) {
   const MonotonicTime end = os::monotonic_now() + limit;
   for (const unsigned before = interrupts(); interrupts() == before; api_.wait()) {
     poll();

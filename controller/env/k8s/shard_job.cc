@@ -128,9 +128,10 @@ Status tie_secret_to_job(Api& api, const std::string& name, const std::string& j
 
 /// Gives each shard a namespace, and its orders the application for that one.
 Status add_copies(Api& api, const ShardJob& job, const ShardWork& work, Orders& orders) {
+  Rendering rendering = rendering_for("", api);
   for (const std::uint32_t shard : job.shards) {
-    const std::string name_space = fmt::format("{}-{}", job.name, shard);
-    Result<Application> copy = application_in(name_space, *work.application, work.settings, api);
+    const std::string name_space = rendering.name_space = fmt::format("{}-{}", job.name, shard);
+    Result<Application> copy = application_in(rendering, *work.application, work.settings, api);
     if (!copy.ok()) return copy.error();
     copy->lent_namespace = name_space;
     orders.files[application_file(shard)] = print_application(*copy);

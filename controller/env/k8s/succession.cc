@@ -18,16 +18,21 @@ Succession::Succession(const std::map<std::string, Pod>& pods) {
 }
 
 std::optional<std::string> Succession::take_successor(const std::string& name,
-                                                      const std::map<std::string, Pod>& pods) {
-  const auto lineage = lineages_.find(name);
-  if (lineage == lineages_.end() || lineage->second.empty()) return std::nullopt;
+                                                      const std::map<std::string, Pod>& pods,
+                                                      const WorkloadName& rolled) {
+  const auto known = lineages_.find(name);
+  const std::string lineage = known == lineages_.end() ? "" : known->second;
   if (const auto old = pods.find(name); old != pods.end() && !has_left(old->second)) return std::nullopt;
+  const Pod* next = nullptr;
   for (const auto& [called, pod] : pods) {
-    if (pod.lineage == lineage->second && !pod.deleted && !pod.failed &&
-        lineages_.emplace(called, pod.lineage).second)
-      return called;
+    if (pod.lineage.empty() || (pod.lineage != lineage && pod.owner != rolled) || pod.deleted || pod.failed ||
+        lineages_.contains(called))
+      continue;
+    if (next == nullptr || (pod.ready && !next->ready)) next = &pod;
   }
-  return std::nullopt;
+  if (next == nullptr) return std::nullopt;
+  lineages_.emplace(next->name, next->lineage);
+  return next->name;
 }
 
 }  // namespace ordeal::env::k8s

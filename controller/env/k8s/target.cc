@@ -115,6 +115,21 @@ FaultSupport::Kind support_of_deletion(const Target& target) {
   return {true, detail, {}};
 }
 
+void add_changes(const Target& target, FaultSupport& support) {
+  const auto add = [&](const char* kind, const std::string& own_reason, const std::string& detail) {
+    const std::string& why = target.why_no_change.empty() ? own_reason : target.why_no_change;
+    support.kinds[kind] = {why.empty(), why.empty() ? detail : why, {}};
+  };
+  const std::string loss =
+      target.holds_data || target.forgets ? ". Data outside persistent volumes is ERASED" : "";
+  add("rollout", target.why_no_rollout,
+      "all pods of the workload are REPLACED, and that is not undone" + loss);
+  add("evict", "", "the pod is DELETED as soon as its budget allows" + loss);
+  add("scale", target.why_no_scale, "the replicas are restored at the heal, but pods may be REPLACED" + loss);
+  support.kinds["upgrade"].detail = "it works only in a copy, because it could not be undone";
+  support.places = Status();
+}
+
 }  // namespace
 
 Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name) {
@@ -210,7 +225,37 @@ std::string why_not_readmitted(Api& api, const Target& target) {
 void heed_quota(Api& api, Target& target) {
   if (!target.why_no_replacement.empty()) return;
   if (std::string why = why_not_readmitted(api, target); !why.empty())
-    target.why_no_deletion = target.why_no_replacement = std::move(why);
+    target.why_no_change = target.why_no_deletion = target.why_no_replacement = std::move(why);
+}
+
+Rights rights_for_changes() {
+  return {{"services", {"list"}},
+          {"endpointslices", {"list", "watch"}},
+          {"poddisruptionbudgets", {"list"}},
+          {"pods/eviction", {"create"}},
+          {"deployments", {"patch"}},
+          {"statefulsets", {"patch"}},
+          {"horizontalpodautoscalers", {"list"}}};
+}
+
+void heed_changes(Api& api, Target& target) {
+  const auto missing = missing_rights(api, rights_for_changes());
+  if (!missing.ok() || !missing->empty()) {
+    target.why_no_change =
+        !missing.ok() ? missing.error().message
+                      : fmt::format("you may not {}, which the role admin allows", fmt::join(*missing, ", "));
+    return;
+  }
+  const auto answer = api.ask({"GET", api.path("horizontalpodautoscalers")});
+  if (!answer.ok()) target.why_no_scale = answer.error().message;
+  const json::value scalers = read_json(answer.ok() ? *answer : "");
+  for (const json::value& scaler : list_at(scalers, "/items")) {
+    const WorkloadName scaled{text_at(scaler, "/spec/scaleTargetRef/kind"),
+                              text_at(scaler, "/spec/scaleTargetRef/name")};
+    if (std::ranges::count(target.workloads, scaled) > 0)
+      target.why_no_scale = fmt::format("the autoscaler {} sets the replicas of {}",
+                                        text_at(scaler, "/metadata/name"), scaled.name);
+  }
 }
 
 Status heed_policy(Api& api, Target& target, const std::string& image) {
@@ -264,6 +309,7 @@ FaultSupport support_of(const Target& target) {
     support.kinds["kill"].detail +=
         ". The container has no volume to write to, so a kill ERASES THE NODE'S DATA";
   support.kinds["delete-pod"] = support_of_deletion(target);
+  add_changes(target, support);
   support.kinds["pause"] = {
       true,
       target.silence_max
@@ -300,7 +346,7 @@ bool needs_agents(const Plan& plan) {
       plan.random_faults ? plan.random_faults->kinds : std::vector<std::string>();
   for (const ListedFault& listed : listed_faults(plan)) kinds.push_back(listed.request.fault);
   return kinds.empty() || !std::ranges::all_of(kinds, [](const std::string& kind) {
-           return fault_traits(kind).is_only_for_attached_pods();
+           return fault_traits(kind).is_only_for_pods();
          });
 }
 

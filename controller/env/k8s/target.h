@@ -2,7 +2,8 @@
 // The pods that --attach names, and what can safely be done to them.
 
 #include "controller/env/fault_support.h"
-#include "controller/env/k8s/api.h"
+#include "controller/env/k8s/pods.h"
+#include "controller/env/k8s/rights.h"
 #include "controller/plan/components.h"
 
 #include <cstdint>
@@ -25,16 +26,10 @@ struct StatefulSet {
 [[nodiscard]] std::vector<std::string> pod_names(const std::string& set, std::uint32_t first,
                                                  std::uint32_t count);
 
-/// An object that controls some of a target's pods.
-struct TargetWorkload {
-  std::string kind;  ///< "StatefulSet", "Deployment", "DaemonSet" ...
-  std::string name;
-};
-
 struct Target {
   std::string name;  ///< as in --attach, without containers: "deployment/web", "pods/app=web"
   /// The one that is named, or those of all pods that a selector matches. A bare pod has none.
-  std::vector<TargetWorkload> workloads;
+  std::vector<WorkloadName> workloads;
   std::string selector;           ///< matches at least the pods and their replacements
   std::vector<std::string> pods;  ///< n1 first
   std::vector<std::string> addresses;
@@ -43,6 +38,9 @@ struct Target {
   std::vector<Replica> replicas;             ///< each workload is a component
   std::vector<std::string> more_containers;  ///< that kills and pauses hit too
   std::string why_no_replacement;            ///< empty: the fault delete-pod is possible
+  std::string why_no_change;                 ///< empty: the fault evict is possible
+  std::string why_no_rollout;                ///< beyond that
+  std::string why_no_scale;                  ///< beyond that
   std::string why_no_process;                ///< empty: the node is process 1 of its container
   std::string why_no_deletion;          ///< empty: a pod may be replaced to spare it the kubelet's back-off
   bool ordered = false;                 ///< a deleted pod returns only when those before it are ready
@@ -63,13 +61,17 @@ void heed_quota(Api& api, Target& target);
 /// Asks the API server which capabilities it would grant an agent in these pods, and forbids the faults that
 /// need another. It changes nothing. An error: it admits no agent at all.
 [[nodiscard]] Status heed_policy(Api& api, Target& target, const std::string& image);
+/// What planned changes need, beyond attaching.
+[[nodiscard]] Rights rights_for_changes();
+/// Forbids the planned changes that permissions or an autoscaler are in the way of. It changes nothing.
+void heed_changes(Api& api, Target& target);
 /// Adds what one pod, in the API's JSON, says; errors as above.
 [[nodiscard]] Status add_pod(Target& target, std::string_view pod_json);
 
 [[nodiscard]] FaultSupport support_of(const Target& target);
 /// kInvalidArgument: Kubernetes would end a pause of the plan by restarting the container.
 [[nodiscard]] Status check_pauses(const Target& target, const Plan& plan);
-/// False: it has faults, and all of them are delete-pod.
+/// False: it has faults, and Kubernetes carries out all of them.
 [[nodiscard]] bool needs_agents(const Plan& plan);
 /// Whether it spells out a fault that ends a node. Such a fault is never left out.
 [[nodiscard]] bool lists_kills(const Plan& plan);

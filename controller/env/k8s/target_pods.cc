@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/env/addresses.h"
 #include "controller/env/k8s/json.h"
+#include "controller/env/k8s/workloads.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -20,34 +21,26 @@ std::string_view resource_of_kind(std::string_view kind) {
   return kind == "DaemonSet" ? "daemonsets" : "";
 }
 
-/// A ReplicaSet of a Deployment is named after it, so that finding the Deployment needs no other permission.
-/// The kind of a custom resource includes its group. The kind is empty for a bare pod.
-TargetWorkload controller_of(const json::value& pod) {
-  for (const json::value& owner : list_at(pod, "/metadata/ownerReferences")) {
-    if (!flag_at(owner, "/controller")) continue;
-    const std::string version = text_at(owner, "/apiVersion");
-    const std::string kind = text_at(owner, "/kind");
-    const std::string name = text_at(owner, "/name");
-    if (version != "apps/v1" && version != "batch/v1")
-      return {fmt::format("{}.{}", kind, version.substr(0, version.find('/'))), name};
-    const std::string hash = "-" + text_at(pod, "/metadata/labels/pod-template-hash");
-    if (kind == "ReplicaSet" && hash.size() > 1 && name.ends_with(hash))
-      return {"Deployment", name.substr(0, name.size() - hash.size())};
-    return {kind, name};
-  }
-  return {};
-}
-
 void forbid_replacement(Target& target, const std::string& why) {
   target.why_no_replacement = target.why_no_deletion = why;
 }
 
 /// What the state of a workload means for a run on its pods.
-Status judge_workload(const TargetWorkload& workload, const json::value& object, Target& target) {
+Status judge_workload(const WorkloadName& workload, const json::value& object, Target& target) {
   const auto differ = [&](const char* one, const char* other) {
     return number_at(object, one) != number_at(object, other);
   };
-  constexpr const char* kPendingUpdate = "they would come back with a pending update";
+  const auto forbid_update = [&] {
+    forbid_replacement(target, target.why_no_change = "they would come back with a pending update");
+  };
+  if (workload.kind != "Deployment")
+    target.why_no_scale = fmt::format("{} {} is not a Deployment", workload.kind, workload.name);
+  if (resource_of(workload).empty()) {
+    target.why_no_rollout =
+        fmt::format("{} {} is neither a Deployment nor a StatefulSet", workload.kind, workload.name);
+  } else if (const std::string why = read_workload(object).why_no_rollout; !why.empty()) {
+    target.why_no_rollout = fmt::format("{} {} would not restart, as {}", workload.kind, workload.name, why);
+  }
   if (workload.kind == "Deployment") {
     if (differ("/status/updatedReplicas", "/status/replicas") ||
         differ("/status/observedGeneration", "/metadata/generation"))
@@ -60,18 +53,17 @@ Status judge_workload(const TargetWorkload& workload, const json::value& object,
       target.ordered = true;
       target.why_no_deletion = "with podManagementPolicy OrderedReady they might not come back";
     }
-    if (differ("/status/updatedReplicas", "/status/replicas")) forbid_replacement(target, kPendingUpdate);
+    if (differ("/status/updatedReplicas", "/status/replicas")) forbid_update();
   } else if (workload.kind == "DaemonSet") {
-    if (differ("/status/updatedNumberScheduled", "/status/desiredNumberScheduled"))
-      forbid_replacement(target, kPendingUpdate);
-  } else if (workload.kind != "ReplicaSet") {
+    if (differ("/status/updatedNumberScheduled", "/status/desiredNumberScheduled")) forbid_update();
+  } else if (workload.kind != "ReplicaSet" && !workload.is_custom()) {
     forbid_replacement(target, fmt::format("{} {} might not replace them", workload.kind, workload.name));
   }
   return {};
 }
 
 /// Gives the object, or null if it need not be read.
-Result<json::value> add_workload(Api& api, TargetWorkload workload, Target& target) {
+Result<json::value> add_workload(Api& api, WorkloadName workload, Target& target) {
   json::value object;
   if (const std::string_view resource = resource_of_kind(workload.kind); !resource.empty()) {
     const auto answer =
@@ -122,7 +114,7 @@ Result<std::vector<json::value>> list_live_pods(Api& api, const std::string& sel
   return pods;
 }
 
-Result<std::vector<std::string>> pods_of_workload(Api& api, const TargetWorkload& workload, Target& target) {
+Result<std::vector<std::string>> pods_of_workload(Api& api, const WorkloadName& workload, Target& target) {
   const auto object = add_workload(api, workload, target);
   if (!object.ok()) return object.error();
   const std::int64_t replicas = number_at(*object, "/spec/replicas");
@@ -143,7 +135,7 @@ Result<std::vector<std::string>> pods_of_workload(Api& api, const TargetWorkload
   const auto listed = list_live_pods(api, target.selector);
   if (!listed.ok()) return listed.error();
   for (const json::value& pod : *listed) {
-    const TargetWorkload owner = controller_of(pod);
+    const WorkloadName owner = controller_of(pod);
     if (owner.kind == workload.kind && owner.name == workload.name) pods.push_back(json::serialize(pod));
   }
   if (std::ssize(pods) == replicas) return pods;
@@ -178,15 +170,22 @@ Result<std::vector<std::string>> pods_of_selector(Api& api, const std::string& s
   std::vector<std::string> pods;
   for (const json::value& pod : *listed) {
     pods.push_back(json::serialize(pod));
-    const TargetWorkload owner = controller_of(pod);
-    const auto is_same = [&](const TargetWorkload& one) {
+    const WorkloadName owner = controller_of(pod);
+    const auto is_same = [&](const WorkloadName& one) {
       return one.kind == owner.kind && one.name == owner.name;
     };
     if (owner.kind.empty()) {
       forbid_replacement(
           target, fmt::format("{} has no controller that would replace it", text_at(pod, "/metadata/name")));
     } else if (std::ranges::none_of(target.workloads, is_same)) {
-      if (const auto added = add_workload(api, owner, target); !added.ok()) return added.error();
+      const auto added = add_workload(api, owner, target);
+      if (!added.ok()) return added.error();
+      const auto is_its = [&](const json::value& each) { return controller_of(each) == owner; };
+      // A change would touch pods that nobody has confirmed, or make some that the run does not see.
+      if (std::count_if(listed->begin(), listed->end(), is_its) < number_at(*added, "/spec/replicas") ||
+          selector.find("-hash") != std::string::npos)
+        target.why_no_rollout = target.why_no_scale =
+            fmt::format("the selector misses present or future pods of {}", owner.name);
     }
   }
   return pods;
@@ -240,7 +239,7 @@ Result<TargetText> parse_target(std::string_view what) {
 }
 
 Replica replica_of_pod(const json::value& pod, const std::vector<Replica>& before) {
-  const TargetWorkload owner = controller_of(pod);
+  const WorkloadName owner = controller_of(pod);
   const std::string name = text_at(pod, "/metadata/name");
   if (!is_component_name(owner.name)) return {name, name};
   const auto number = std::ranges::count(before, owner.name, &Replica::component) + 1;

@@ -179,6 +179,9 @@ struct BodiesOf {
     return no_mechanism("dependency, without addresses");
   }
   Result<Bodies> operator()(const CommandFault& fault) const { return no_mechanism(fault.name); }
+  Result<Bodies> operator()(const ChangeFault& fault) const {
+    return no_mechanism(std::string(fault_kind(fault)));
+  }
   Result<Bodies> operator()(const TransferFault&) const { return no_mechanism("transfer"); }
   Result<Bodies> operator()(const MembersFault&) const { return no_mechanism("members"); }
 

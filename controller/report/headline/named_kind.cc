@@ -108,6 +108,9 @@ constexpr std::array kRows = {
     Row{"too-few-ok", {"too many failures", ""}},
     Row{"crashed", {"crash", ""}},
     Row{"broken-assertion", {"broken assertion", ""}},
+    Row{"requests-dropped", {"dropped requests", ""}},
+    Row{"eviction-blocked", {"blocked eviction", ""}},
+    Row{"change-stuck", {"stuck change", ""}},
     Row{"forbidden-line", {"forbidden log line", ""}},
     // The simulator, which looks into the nodes.
     Row{"leader-completeness", {"lost write", "a leader is missing committed writes", true}},

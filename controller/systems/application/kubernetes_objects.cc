@@ -13,6 +13,7 @@
 #include <array>
 #include <cerrno>
 #include <climits>
+#include <cmath>
 #include <cstdlib>
 #include <filesystem>
 #include <set>
@@ -39,6 +40,10 @@ json::value typed_scalar(const YamlNode& node) {
   const double real = std::strtod(word.c_str(), &end);
   const bool is_real =
       *end == '\0' && errno == 0 && word.find_first_not_of("0123456789.e+-") == std::string::npos;
+  // Helm prints a million as 1e+06, which Kubernetes takes for an integer.
+  constexpr double kExactMax = 9e15;
+  if (is_real && std::abs(real) < kExactMax && std::floor(real) == real)
+    return json::value(static_cast<std::int64_t>(real));
   return is_real ? json::value(real) : json::value(node.text);
 }
 
@@ -93,13 +98,20 @@ std::string release_name(const std::string& system) {
 }
 
 Result<Objects> objects_of_chart(const ApplicationSource& source, const std::string& name,
-                                 const std::string& name_space) {
+                                 const Rendering& rendering) {
   std::vector<std::string> command = {"helm",
                                       "template",
                                       release_name(name),
                                       source.paths.front(),
                                       "--skip-tests",
-                                      "--namespace=" + name_space};
+                                      "--namespace=" + rendering.name_space};
+  if (!rendering.version.empty()) command.push_back("--kube-version=" + rendering.version);
+  for (const std::string& api : rendering.apis) command.push_back("--api-versions=" + api);
+  if (rendering.next) command.emplace_back("--is-upgrade");
+  if (rendering.cluster) {
+    command.emplace_back("--dry-run=server");
+    command.insert(command.end(), rendering.cluster->begin(), rendering.cluster->end());
+  }
   for (const std::string& file : source.values) command.push_back("--values=" + file);
   for (const auto& [key, value] : source.settings) {
     // To Helm, a comma begins the next value.
@@ -159,15 +171,15 @@ Result<Objects> parse_kubernetes_objects(std::string_view text, const std::strin
 }
 
 Result<Application> read_kubernetes_application(const ApplicationSource& source, const std::string& name,
-                                                const std::string& name_space) {
+                                                const Rendering& rendering) {
   const bool is_chart = source.kind == ApplicationSource::Kind::kChart;
   Objects all;
   for (const std::string& path : source.paths) {
-    Result<Objects> objects = is_chart ? objects_of_chart(source, name, name_space) : objects_of_path(path);
+    Result<Objects> objects = is_chart ? objects_of_chart(source, name, rendering) : objects_of_path(path);
     if (!objects.ok()) return objects.error();
     std::ranges::move(*objects, std::back_inserter(all));
   }
-  Result<Application> application = application_of_objects(all, source, name_space);
+  Result<Application> application = application_of_objects(all, source, rendering);
   // Each may hold a Secret's values.
   if (application.ok()) application->secret_files = is_chart ? source.values : source.paths;
   return application;

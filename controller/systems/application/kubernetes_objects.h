@@ -28,14 +28,14 @@ struct KubernetesObject {
 [[nodiscard]] Result<std::vector<KubernetesObject>> parse_kubernetes_objects(std::string_view text,
                                                                              const std::string& origin);
 
-/// `name_space`: the copy's. Errors as of read_application.
+/// Errors as of read_application.
 [[nodiscard]] Result<Application> application_of_objects(const std::vector<KubernetesObject>& objects,
                                                          const ApplicationSource& source,
-                                                         const std::string& name_space);
+                                                         const Rendering& rendering);
 
 /// Requires: the source's paths are absolute. Errors as of read_application.
 [[nodiscard]] Result<Application> read_kubernetes_application(const ApplicationSource& source,
                                                               const std::string& name,
-                                                              const std::string& name_space);
+                                                              const Rendering& rendering);
 
 }  // namespace ordeal::env

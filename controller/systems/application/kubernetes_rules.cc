@@ -23,13 +23,22 @@ namespace json = boost::json;
 using Kinds = std::set<std::string_view>;
 
 const Kinds kWorkloadKinds = {"Deployment", "StatefulSet", "Job"};
-const Kinds kSupportKinds = {
-    "ConfigMap", "Secret", "Service", "ServiceAccount", "Role", "RoleBinding", "PersistentVolumeClaim"};
+const Kinds kSupportKinds = {"ConfigMap",
+                             "Secret",
+                             "Service",
+                             "ServiceAccount",
+                             "Role",
+                             "RoleBinding",
+                             "PersistentVolumeClaim",
+                             "PodDisruptionBudget"};
 /// They lead traffic to the application, watch it, or would change its pods during a run.
-const Kinds kNeedlessKinds = {
-    "CronJob",        "Gateway",       "GRPCRoute",     "HorizontalPodAutoscaler", "HTTPRoute",
-    "Ingress",        "LimitRange",    "NetworkPolicy", "PodDisruptionBudget",     "PodMonitor",
-    "PrometheusRule", "ResourceQuota", "Route",         "ServiceMonitor",          "VerticalPodAutoscaler"};
+const Kinds kNeedlessKinds = {"CronJob",        "Gateway",
+                              "GRPCRoute",      "HorizontalPodAutoscaler",
+                              "HTTPRoute",      "Ingress",
+                              "LimitRange",     "NetworkPolicy",
+                              "PodMonitor",     "PrometheusRule",
+                              "ResourceQuota",  "Route",
+                              "ServiceMonitor", "VerticalPodAutoscaler"};
 const Kinds kClusterKinds = {"APIService",
                              "ClusterRole",
                              "ClusterRoleBinding",
@@ -48,17 +57,21 @@ const Kinds kPrivateVolumes = {"name",      "configMap", "downwardAPI",         
                                "ephemeral", "image",     "persistentVolumeClaim", "projected",
                                "secret"};
 
+/// A custom resource may be called Service too. It gets its group, as in Service.serving.knative.dev.
 std::string kind_of(const json::value& object) {
-  return os::text_at(object, "/kind");
-}
-std::string name_of(const json::value& object) {
-  return os::text_at(object, "/metadata/name");
+  static const Kinds kOwnGroups = {"apps", "batch", "extensions", "policy", "rbac.authorization.k8s.io"};
+  const std::string kind = os::text_at(object, "/kind");
+  const std::string version = os::text_at(object, "/apiVersion");
+  const std::string group = version.substr(0, version.find('/'));
+  const bool is_usual = kWorkloadKinds.contains(kind) || kSupportKinds.contains(kind);
+  return is_usual && group != version && !kOwnGroups.contains(group) ? kind + "." + group : kind;
 }
 
-/// Hooks for a test, an upgrade or a deletion are not part of an installation.
-bool is_installed(const json::value& object) {
-  const std::string hooks = os::text_at(object, "/metadata/annotations/helm.sh~1hook");
-  return hooks.empty() || hooks.find("-install") != std::string::npos;
+/// Of an object that gets a new name at each installation, the part that stays.
+std::string name_of(const json::value& object) {
+  const std::string name = os::text_at(object, "/metadata/name");
+  const std::string prefix = os::text_at(object, "/metadata/generateName");
+  return name.empty() ? prefix.substr(0, prefix.find_last_not_of("-.") + 1) : name;
 }
 
 /// Nothing outside the cluster can reach it.
@@ -91,15 +104,16 @@ std::uint16_t port_number(const json::value& container, const json::value& port)
 class ObjectRules {
  public:
   ObjectRules(const std::vector<KubernetesObject>& objects, const ApplicationSource& source,
-              std::string name_space)
-      : objects_(objects), source_(source), name_space_(std::move(name_space)) {}
+              const Rendering& rendering)
+      : objects_(objects), source_(source), name_space_(rendering.name_space), is_upgrade_(rendering.next) {}
 
   Result<Application> apply() && {
     if (!source_.jobs.empty())
       return invalid_argument("`jobs` applies only to a compose file. On Kubernetes, each Job runs once");
     for (const std::string& name : source_.left_out) {
-      if (std::ranges::none_of(objects_,
-                               [&](const KubernetesObject& object) { return is_named(object.body, name); }))
+      if (!is_upgrade_ && std::ranges::none_of(objects_, [&](const KubernetesObject& object) {
+            return is_named(object.body, name);
+          }))
         return invalid_argument(
             fmt::format("`leave_out` in system.yaml has '{}', which is neither the name nor the "
                         "kind of an object",
@@ -118,17 +132,21 @@ class ObjectRules {
 
  private:
   static bool is_named(const json::value& object, const std::string& name) {
-    return name == name_of(object) || name == kind_of(object) ||
+    return name == name_of(object) || name == kind_of(object) || name == os::text_at(object, "/kind") ||
            name == kind_of(object) + "/" + name_of(object);
   }
   [[nodiscard]] bool is_wanted(const json::value& object) const {
-    return is_installed(object) && std::ranges::none_of(source_.left_out, [&](const std::string& name) {
-             return is_named(object, name);
-           });
+    // Hooks for a test, a rollback or a deletion never run.
+    const std::string hooks = helm_hooks(object);
+    const bool runs = hooks.empty() || hooks.find(is_upgrade_ ? "-upgrade" : "-install") != std::string::npos;
+    return runs && std::ranges::none_of(source_.left_out,
+                                        [&](const std::string& name) { return is_named(object, name); });
   }
   [[nodiscard]] bool has(std::string_view kind, const std::string& name) const {
     return std::ranges::any_of(objects_, [&](const KubernetesObject& object) {
-      return kind_of(object.body) == kind && name_of(object.body) == name && is_wanted(object.body);
+      // What a hook of the installation made is still there for an upgrade.
+      return kind_of(object.body) == kind && name_of(object.body) == name &&
+             (is_wanted(object.body) || (is_upgrade_ && !helm_hooks(object.body).empty()));
     });
   }
 
@@ -179,19 +197,32 @@ class ObjectRules {
     if (os::part_at(object.body, "/spec/replicas").is_number())
       component.replicas = static_cast<std::uint32_t>(os::count_at(object.body, "/spec/replicas"));
     if (component.replicas == 0) return;
+    json::value body = object.body;
+    for (const KubernetesObject& scaler : objects_) {
+      const json::value& target = os::part_at(scaler.body, "/spec/scaleTargetRef");
+      if (kind_of(scaler.body) != "HorizontalPodAutoscaler" || !is_wanted(scaler.body) ||
+          container.is_null() || os::text_at(target, "/kind") != kind_of(body) ||
+          os::text_at(target, "/name") != component.name)
+        continue;
+      const auto least = static_cast<std::uint32_t>(os::count_at(scaler.body, "/spec/minReplicas"));
+      body.at("spec").as_object()["replicas"] = component.replicas = std::max(component.replicas, least);
+    }
+    // Several objects may have one generateName, and it may be the name of a workload.
+    if (os::text_at(body, "/metadata/name").empty()) {
+      if (!component.is_job) return refuse(object, "metadata", "has only a generateName. Give it a name");
+      component.name += fmt::format(".{}", application_.components.size() + 1);
+    }
     if (os::text_at(container, "/image").empty())
       return refuse(object, "spec.template", "has no container with an image");
     component.restart = RestartPolicy::kAlways;
     const json::value& grace = os::part_at(pod, "/spec/terminationGracePeriodSeconds");
     component.grace = seconds(grace.is_number() ? os::number_at(grace, "") : 30);
     component.image = os::text_at(container, "/image");
-    component.spec = json::serialize(object.body);
+    component.spec = json::serialize(body);
     find_port(pod, container, component);
     check_pod(object, os::part_at(pod, "/spec"));
     for (std::size_t i = 0; i < os::list_at(object.body, "/spec/volumeClaimTemplates").size(); ++i)
       check_claim(object, fmt::format("spec.volumeClaimTemplates[{}].spec", i));
-    if (!os::part_at(container, "/lifecycle/preStop").is_null())
-      application_.notes.push_back(terminal_text(component.name) + " is stopped without its preStop hook");
     application_.components.push_back(std::move(component));
   }
 
@@ -281,6 +312,7 @@ class ObjectRules {
   const std::vector<KubernetesObject>& objects_;
   const ApplicationSource& source_;
   std::string name_space_;
+  bool is_upgrade_;
   std::vector<std::string> refusals_;
   std::set<std::string> needless_;
   std::set<std::pair<std::string, std::string>> missing_;
@@ -291,8 +323,8 @@ class ObjectRules {
 }  // namespace
 
 Result<Application> application_of_objects(const std::vector<KubernetesObject>& objects,
-                                           const ApplicationSource& source, const std::string& name_space) {
-  return ObjectRules(objects, source, name_space).apply();
+                                           const ApplicationSource& source, const Rendering& rendering) {
+  return ObjectRules(objects, source, rendering).apply();
 }
 
 }  // namespace ordeal::env

@@ -20,10 +20,8 @@
 namespace ordeal::env {
 namespace {
 
-/// Stands for the namespace of a run until that has one.
-constexpr const char* kExampleNamespace = "ordeal-00000000";
-
-Status make_absolute(std::vector<std::string>& paths, const std::string& folder) {
+Status make_absolute(std::vector<std::string>& paths, const std::string& folder,
+                     const char* named_by = "system.yaml") {
   for (std::string& path : paths) {
     std::error_code error;
     const std::filesystem::path whole = std::filesystem::path(folder) / path;
@@ -31,8 +29,7 @@ Status make_absolute(std::vector<std::string>& paths, const std::string& folder)
     path = std::filesystem::weakly_canonical(whole.parent_path(), error) / whole.filename();
     if (!std::filesystem::exists(path, error))
       return invalid_argument(
-          fmt::format("system.yaml names {}, which does not exist. Paths start in the "
-                      "system's folder",
+          fmt::format("{} names {}, which does not exist. Paths start in the system's folder", named_by,
                       terminal_text(path, PATH_MAX)));
   }
   return {};
@@ -61,10 +58,10 @@ Status check_components(Application& application) {
 }
 
 Result<Application> read_for(const ApplicationSource& source, const std::string& name,
-                             const std::string& name_space) {
+                             const Rendering& rendering) {
   Result<Application> application = source.kind == ApplicationSource::Kind::kCompose
                                         ? read_compose_file(source)
-                                        : read_kubernetes_application(source, name, name_space);
+                                        : read_kubernetes_application(source, name, rendering);
   if (!application.ok()) return application;
   if (Status fit = check_components(*application); !fit.ok()) return fit.error();
   application->environment = environment_of(source.kind);
@@ -73,6 +70,22 @@ Result<Application> read_for(const ApplicationSource& source, const std::string&
     application->notes.push_back(
         terminal_text(fmt::format("the copy leaves out {}", fmt::join(source.left_out, ", ")), PATH_MAX));
   return application;
+}
+
+/// What the upgrade does not name stays as it is.
+Result<ApplicationSource> source_of(NextRelease next, ApplicationSource source, const std::string& folder) {
+  const bool is_chart = source.kind == ApplicationSource::Kind::kChart;
+  if (is_chart ? !next.manifests.empty() : next != NextRelease{.manifests = next.manifests})
+    return invalid_argument(is_chart ? "the upgrade of a chart takes `chart`, `values` and `set`"
+                                     : "the upgrade of manifests takes only `manifests`");
+  if (!next.chart.empty()) source.paths = {next.chart};
+  if (!next.manifests.empty()) source.paths = next.manifests;
+  source.values.insert(source.values.end(), next.values.begin(), next.values.end());
+  for (const auto& [key, value] : next.settings) source.settings[key] = value;
+  Status found = make_absolute(source.paths, folder, "the upgrade");
+  if (found.ok()) found = make_absolute(source.values, folder, "the upgrade");
+  if (!found.ok()) return found.error();
+  return source;
 }
 
 }  // namespace
@@ -91,10 +104,11 @@ Result<Application> read_application(ApplicationSource source, const std::string
     if (source.kind == ApplicationSource::Kind::kCompose && part.find('/') != std::string::npos)
       part = std::filesystem::weakly_canonical(std::filesystem::path(folder) / part, ignored);
   }
-  Result<Application> application = read_for(source, name, kExampleNamespace);
+  Result<Application> application = read_for(source, name, {kExampleNamespace});
   if (application.ok() && source.kind != ApplicationSource::Kind::kCompose)
-    application->for_namespace = [source, name](const std::string& space) {
-      return read_for(source, name, space);
+    application->render = [source, folder, name](const Rendering& rendering) -> Result<Application> {
+      const auto wanted = rendering.next ? source_of(*rendering.next, source, folder) : source;
+      return wanted.ok() ? read_for(*wanted, name, rendering) : wanted.error();
     };
   return application;
 }

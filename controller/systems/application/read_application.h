@@ -11,6 +11,9 @@
 
 namespace ordeal::env {
 
+/// Stands for the namespace of a run until that has one.
+inline constexpr const char* kExampleNamespace = "ordeal-00000000";
+
 /// `folder`: where the source's paths start. `name`: of the system, from which a release gets its name.
 /// kUnsupported: a tool is missing. kInvalidArgument: the files are wrong. Application::refusal lists all
 /// that cannot be isolated, each with its file and line.

@@ -8,6 +8,7 @@
 #include "checkers/simple/stall_times.h"
 #include "common/duration.h"
 #include "common/op_errors.h"
+#include "common/route_errors.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -249,10 +250,14 @@ class HttpCheck {
   }
 
   /// Drops the answers before the last failure that came soon after the heal. They do not show a recovery.
-  void skip_to_late_failure(std::vector<OperationRow>& rows, Duration healed) const {
-    constexpr Duration kNoticedWithin = seconds(10);
+  /// Nor do those that the examiner got while the Service had not taken the pod back.
+  void skip_to_late_failure(std::vector<OperationRow>& rows, const Hit& hit) const {
+    const Duration noticed_within = hit.is_behind ? std::min(seconds(10), recovery_) : seconds(-1);
     const auto last = std::find_if(rows.rbegin(), rows.rend(), [&](const OperationRow& row) {
-      return !is_ok(row) && history_.time(row.invoke) - healed <= std::min(kNoticedWithin, recovery_);
+      if (is_ok(row)) return false;
+      const bool was_unready = error_at(row.complete).ends_with(kErrorNoReadyPod);
+      return history_.time(row.invoke) - history_.time(hit.window.end) <=
+             (was_unready ? recovery_ : noticed_within);
     });
     if (last != rows.rend()) rows.erase(rows.begin(), std::prev(last.base()));
   }
@@ -272,7 +277,7 @@ class HttpCheck {
       return (is_ok(row) ? row.complete : row.invoke) < healed || row.complete > next;
     });
     std::ranges::sort(rows, {}, &OperationRow::complete);
-    if (hit.is_behind) skip_to_late_failure(rows, history_.time(healed));
+    skip_to_late_failure(rows, hit);
     const auto first_ok = std::ranges::find_if(rows, [&](const OperationRow& row) { return is_ok(row); });
     const bool answered = first_ok != rows.end();
     const std::uint32_t end = answered ? first_ok->complete : next;
@@ -456,7 +461,9 @@ class HttpCheck {
       parts.emplace_back("availability during the other faults, which left no node untouched and asked");
     }
     if (recoveries_cut_short_ > 0) parts.emplace_back("the recoveries that the next fault cut short");
-    if (settings_.url.empty()) parts.emplace_back("requests through a Service or load balancer (--set url)");
+    if (settings_.url.empty())
+      parts.emplace_back(settings_.takes_url ? "requests through a Service or load balancer (--set url)"
+                                             : "requests through a real load balancer");
     parts.emplace_back("other paths, writes, and the consistency of data");
     return parts;
   }

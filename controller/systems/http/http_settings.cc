@@ -94,6 +94,7 @@ Advice read_option(const std::string& name, const std::string& value, Settings& 
   }
   if (name == "url") {
     settings.url = value;
+    settings.takes_url = true;
     return unless(value.empty() || is_plain_url(value),
                   "Write a URL without a user or password, such as http://web.test.svc/healthz");
   }

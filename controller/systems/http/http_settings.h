@@ -25,6 +25,7 @@ struct Settings {
   std::string url;   ///< of the service as a whole; empty: only nodes are asked
   std::vector<std::pair<long, long>> statuses = {{200, 299}};  ///< ranges, both ends included
   std::string text;                                            ///< that the body must contain
+  bool takes_url = false;  ///< the system has the option `url`, which an application lacks
   bool https = false;
   bool verifies = true;         ///< certificates
   std::string ca;               ///< a file; empty: the machine's certificates

@@ -68,7 +68,8 @@ TEST(FaultTable, ClaimsRealNodesExactlyWhereARequestExists) {
         remote != nullptr && env::remote_bodies(*remote, {"10.0.0.9"}, true, seconds(1))
                                  .begin()
                                  ->second.starts_with(R"({"kind":"request")");
-    EXPECT_EQ(is_asked_of_cluster(*spec) || needs_addresses || env::fault_bodies(*spec, seconds(1)).ok(),
+    const bool needs_no_agent = is_asked_of_cluster(*spec) || std::holds_alternative<ChangeFault>(*spec);
+    EXPECT_EQ(needs_no_agent || needs_addresses || env::fault_bodies(*spec, seconds(1)).ok(),
               shape.is_for_real_nodes());
   });
 }

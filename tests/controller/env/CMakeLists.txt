@@ -12,7 +12,8 @@ if(TARGET ordeal-node AND TARGET ordeal-agent)
   ordeal_test(env_cluster_test SOURCES local/cluster_test.cc DEPS ordeal::systems ordeal::verdict ordeal::test_support LABEL integration TIMEOUT 300)
   add_dependencies(env_cluster_test ordeal-node ordeal-agent)
 endif()
-ordeal_test(env_k8s_test SOURCES k8s/access_test.cc k8s/api_test.cc k8s/services_test.cc k8s/target_test.cc DEPS ordeal::env ordeal::os_json Boost::json ordeal::test_support LABEL integration)
+ordeal_test(env_k8s_test SOURCES k8s/access_test.cc k8s/api_test.cc k8s/release_test.cc k8s/services_test.cc k8s/target_test.cc
+            DEPS ordeal::env ordeal::os_json Boost::json ordeal::test_support LABEL integration)
 ordeal_test(env_k8s_job_test SOURCES k8s/folder_lines_test.cc k8s/pod_settings_test.cc k8s/shard_job_test.cc
             DEPS ordeal::env ordeal::os_json ordeal::test_support Boost::json ZLIB::ZLIB LABEL integration)
 ordeal_test(env_k8s_safety_test SOURCES k8s/run_traffic_test.cc k8s/safety_test.cc k8s/target_pods_test.cc DEPS ordeal::env ordeal::os_json Boost::json

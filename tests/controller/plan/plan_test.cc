@@ -308,7 +308,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "1s, fault: quake}",
                 "plan.yaml:5: faults.events[1] is invalid: unknown fault 'quake'; allowed: partition, kill, "
                 "pause, power, clock, packets, disk, cpu, gray, transfer, members, shutdown, memory, "
-                "delete-pod, request, dns"},
+                "delete-pod, request, dns, rollout, evict, scale, upgrade"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: partition, shape: third}]}",
                 "plan.yaml:2: faults.events[0] is invalid: unknown shape 'third'; allowed: isolate-one, "
                 "halves, majority-ring, bridge, one-way, random"},
@@ -316,7 +316,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:2: faults.events[0] is invalid: target 'n7' names n7, but the nodes are n1 to n5"},
         Refused{"version: 1\nfaults: {random: {kinds: [quake]}}",
                 "plan.yaml:2: faults.random.kinds is 'quake'; allowed: partition, kill, pause, power, clock, "
-                "packets, disk, cpu, gray, transfer, members, shutdown, memory, delete-pod, request, dns"},
+                "packets, disk, cpu, gray, transfer, members, shutdown, memory, delete-pod, request, dns, "
+                "rollout, evict, scale, upgrade"},
         Refused{"version: 1\nnode:\n  snapshot-evry: 5",
                 "plan.yaml:3: node.snapshot-evry is not a flag of ordeal-node; allowed: on-follower, "
                 "read-mode, snapshot-every, snapshot-keep, snapshot-chunk-bytes, append-bytes-max, "

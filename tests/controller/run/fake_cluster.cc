@@ -131,6 +131,7 @@ class FakeCluster {
     result.id = request.id;
     result.outcome = script_.outcome ? script_.outcome(request) : EnvironmentOutcome::kVerified;
     if (result.outcome != EnvironmentOutcome::kVerified) result.reason = "the script says no";
+    if (std::holds_alternative<RemoveFault>(request.verb)) result.measured = script_.measured;
     result.earliest = now_;
     result.latest = now_ + script_.fault_latency;
     deliver(now_ + script_.fault_latency, {result, std::nullopt});

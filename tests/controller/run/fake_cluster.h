@@ -32,6 +32,7 @@ struct Script {
   std::optional<Duration> stale_from;   ///< all reads are, from then on
   std::function<EnvironmentOutcome(const EnvironmentRequest&)> outcome;  ///< null: verified, all of them
   bool environment_answers = true;
+  Value measured;                                          ///< by the environment, at each heal
   std::function<bool(const Call&, Duration at)> swallows;  ///< null: no call is swallowed
   ClientHosting hosting = ClientHosting::kSimulated;
   std::map<std::int64_t, std::vector<RunInput>> at_ms;  ///< told to the run loop at these times

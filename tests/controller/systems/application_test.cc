@@ -24,7 +24,8 @@ Application of_services(const std::string& services, const std::string& rest = "
 Application of_manifests(const std::string& text, const std::vector<std::string>& left_out = {}) {
   const ApplicationSource source{
       .kind = ApplicationSource::Kind::kManifests, .paths = {}, .left_out = left_out};
-  return application_of_objects(parse_kubernetes_objects(text, "app.yaml:").value(), source, "copy").value();
+  return application_of_objects(parse_kubernetes_objects(text, "app.yaml:").value(), source, {"copy"})
+      .value();
 }
 
 /// `pod` stands on line 7.
@@ -139,6 +140,38 @@ TEST(Manifests, LoseWhatLeadsInFromOutside) {
   for (const char* gone : {"LoadBalancer", "30080", "Ingress"})
     EXPECT_THAT(copy.shared, Not(HasSubstr(gone)));
   EXPECT_THAT(copy.notes, ElementsAre("the copy has no Ingress"));
+}
+
+TEST(Manifests, KeepTheBudgetAndTheAutoscalersLeastReplicas) {
+  const Application copy =
+      of_manifests(deployment_with("") +
+                   "---\nkind: PodDisruptionBudget\napiVersion: policy/v1\nmetadata: {name: web}\n"
+                   "---\nkind: HorizontalPodAutoscaler\napiVersion: autoscaling/v2\nmetadata: {name: web}\n"
+                   "spec: {minReplicas: 3, scaleTargetRef: {kind: Deployment, name: web}}\n");
+  EXPECT_THAT(copy.shared, HasSubstr("PodDisruptionBudget"));
+  EXPECT_EQ(copy.components.at(0).replicas, 3U);
+}
+
+TEST(Manifests, AreReadAsKubernetesReadsThem) {
+  const Application copy = of_manifests(deployment_with("activeDeadlineSeconds: 1e+06") +
+                                        "---\nkind: Job\nmetadata: {generateName: web-}\nspec: {template: "
+                                        "{spec: {containers: [{image: web}]}}}\n");
+  EXPECT_EQ(copy.refusal, "");
+  ASSERT_EQ(copy.components.size(), 2U);
+  EXPECT_THAT(copy.components[0].spec + copy.components[1].spec, HasSubstr(":1000000"));
+  EXPECT_THAT(of_manifests(deployment_with("") +
+                           "---\nkind: Service\napiVersion: serving.knative.dev/v1\nmetadata: {name: web}\n")
+                  .refusal,
+              HasSubstr("Service.serving.knative.dev web"));
+}
+
+TEST(Components, OneMayBeCalledMachine) {
+  for (const auto& [name, expected] : {std::pair("machine", "n1"), {"web", "machine"}}) {
+    Plan plan;
+    plan.fault_events.emplace_back().request = {"kill", "", "machine"};
+    ASSERT_FALSE(resolve_names({{name, std::string(name) + "-1"}}, plan));
+    EXPECT_EQ(plan.fault_events.front().request.target, expected);
+  }
 }
 
 TEST(Components, NamesInAPlanBecomeNodes) {

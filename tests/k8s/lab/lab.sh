@@ -9,6 +9,7 @@ nodes=${K8S_LAB_NODES:-2} # 1 to 9
 version=${K8S_LAB_VERSION:-1.34}
 latency_ms=${K8S_LAB_LATENCY_MS:-0} # one way, between two machines
 tools=${K8S_LAB_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/ordeal/k8s-lab-$version}
+helm=${XDG_CACHE_HOME:-$HOME/.cache}/ordeal/kubernetes-helm
 
 # These addresses exist only in the lab's network namespaces.
 machine_net=10.231.0 # .1 control plane, .1N node N, .99 the office, .254 the command of `with`

@@ -47,7 +47,8 @@ TEST(KillAndPause, TakeNoShape) {
 TEST(FaultCatalog, FindsEveryFaultByItsName) {
   EXPECT_THAT(fault_names(),
               ElementsAre("partition", "kill", "pause", "power", "clock", "packets", "disk", "cpu", "gray",
-                          "transfer", "members", "shutdown", "memory", "delete-pod", "request", "dns"));
+                          "transfer", "members", "shutdown", "memory", "delete-pod", "request", "dns",
+                          "rollout", "evict", "scale", "upgrade"));
   for (const std::string_view name : fault_names()) EXPECT_EQ(find_fault(name)->name(), name);
   EXPECT_EQ(find_fault("quake"), nullptr);
 }

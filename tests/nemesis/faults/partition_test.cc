@@ -148,7 +148,7 @@ TEST(Partition, RefusesWhatDoesNotFitAndSaysWhatDoes) {
   EXPECT_EQ(refusal({"quake", "", ""}, 5),
             "unknown fault 'quake'; allowed: partition, kill, pause, power, clock, packets, disk, cpu, gray, "
             "transfer, "
-            "members, shutdown, memory, delete-pod, request, dns");
+            "members, shutdown, memory, delete-pod, request, dns, rollout, evict, scale, upgrade");
 }
 
 TEST(Partition, WithoutAKnownLeaderIsUnavailableForNow) {

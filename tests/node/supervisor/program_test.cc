@@ -148,6 +148,15 @@ TEST_F(SupervisedSystem, AContainerMayAbortWhileItStopsButNotFault) {
   }
 }
 
+TEST_F(SupervisedSystem, APreStopCommandMayEndTheProgram) {
+  program_.emplace(
+      std::vector<std::string>{"ordeal-supervisor", "--container", path("pid"), "--", "sh", "-c",
+                               "echo up; until [ -e " + path("quit") + " ]; do sleep 0.05; done"});
+  ASSERT_TRUE(program_->wait_for_text("up", seconds(30)));
+  const test::Program hook({"ordeal-supervisor", "--pre-stop", path("pid"), "touch", path("quit")});
+  EXPECT_TRUE(program_->wait_for_text(R"("with_container":true)", seconds(30)));
+}
+
 TEST_F(SupervisedSystem, ASignalToAProgramsGroupReachesNoOtherProgram) {
   start(R"({"folder": "DIR", "processes": [{"name": "one", "command": ["sh", "-c", "kill -HUP 0"]}]})");
   EXPECT_TRUE(program_->wait_for_text("one exited unexpectedly with signal 1", seconds(30)));

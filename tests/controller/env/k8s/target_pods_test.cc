@@ -144,7 +144,10 @@ TEST(TargetPods, OnlyPodsThatComeBackAreDeleted) {
   EXPECT_THAT(shop.why_no_deletion(), HasSubstr("debug has no controller"));
   shop.pods.back() = web_pod(
       "db-0", R"({"apiVersion":"example.org/v1","kind":"StatefulSet","name":"db","controller":true})");
-  EXPECT_THAT(shop.why_no_deletion(), HasSubstr("StatefulSet.example.org db might not replace"));
+  EXPECT_EQ(shop.why_no_deletion(), "") << "its operator replaces it";
+  shop.pods.back() =
+      web_pod("load", R"({"apiVersion":"batch/v1","kind":"Job","name":"load","controller":true})");
+  EXPECT_THAT(shop.why_no_deletion(), HasSubstr("Job load might not replace"));
 }
 
 TEST(TargetPods, OtherEnvironmentsSayWhereAPodCanBeDeleted) {
@@ -201,6 +204,14 @@ TEST(PodSuccession, NoNodeFollowsAPodOfAnotherTemplate) {
   const auto pods = watched({web_pod("b", "web-8e"), web_pod("other", "")});
   EXPECT_EQ(succession.take_successor("a", pods), std::nullopt);
   EXPECT_EQ(succession.take_successor("bare", pods), std::nullopt);
+}
+
+TEST(PodSuccession, ANodeFollowsItsWorkloadIntoARolloutOfOurOwn) {
+  Succession succession(watched({web_pod("a")}));
+  std::map<std::string, Pod> pods = watched({web_pod("b")});
+  pods.at("b").lineage = "another template";
+  EXPECT_EQ(succession.take_successor("a", pods, {"Deployment", "api"}), std::nullopt);
+  EXPECT_EQ(succession.take_successor("a", pods, {"Deployment", "web"}), "b");
 }
 
 TEST(FurtherContainers, GetAnAgentAtEachStartWhoseNameHasItsPort) {

@@ -31,9 +31,10 @@ TEST(Swarm, SwitchesFaultsOffAndReachesAllOfThem) {
     kinds_of_a_seed.insert(here.size());
     drawn.insert(here.begin(), here.end());
   }
-  // Three are for real nodes alone. The others would change what every seed means, for faults that it has
+  // Most are for real nodes alone. The others would change what every seed means, for faults that it has
   // under other names.
-  for (const char* left_out : {"cpu", "memory", "gray", "shutdown", "delete-pod", "request", "dns"})
+  for (const char* left_out : {"cpu", "memory", "gray", "shutdown", "delete-pod", "request", "dns", "rollout",
+                               "evict", "scale", "upgrade"})
     EXPECT_TRUE(drawn.insert(left_out).second) << left_out;
   EXPECT_EQ(drawn.size(), fault_names().size());
   EXPECT_LE(*kinds_of_a_seed.begin(), 2U);

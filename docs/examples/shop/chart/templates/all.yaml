@@ -42,7 +42,7 @@ spec:
     metadata: {labels: *l}
     spec:
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 5
+      terminationGracePeriodSeconds: {{ if eq $name "web" }}10{{ else }}5{{ end }}
       containers:
         - name: {{ $name }}
           image: shop.local/shop:1
@@ -50,5 +50,6 @@ spec:
           env: [{name: MODE, value: {{ $.Values.mode }}}]
           {{- if eq $name "web" }}
           readinessProbe: {httpGet: {path: /live, port: 8080}, periodSeconds: 3}
+          lifecycle: {preStop: {exec: {command: [sleep, "5"]}}}
           {{- end }}
 {{- end }}

@@ -1,0 +1,105 @@
+// What a planned change reads from the objects of a release, and where the load goes meanwhile.
+
+#include "controller/env/k8s/installer.h"
+#include "controller/env/k8s/service_entry.h"
+#include "controller/env/k8s/workloads.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+namespace ordeal::env::k8s {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+std::string pods_asked(ServiceRoutes& routes, const std::set<std::string>& nodes, Duration at) {
+  std::set<std::string> asked;
+  for (int request = 0; request < 6; ++request) {
+    if (const auto end = routes.choose("web", "a", nodes, MonotonicTime() + at)) asked.insert(end->pod);
+  }
+  std::string names;
+  for (const std::string& pod : asked) names += pod;
+  return names;
+}
+
+TEST(ServiceRoutes, APodGetsRequestsForASecondAfterItsRemoval) {
+  ServiceRoutes routes;
+  routes.update({{"web", "10.0.0.1", "a"}, {"web", "10.0.0.2", "b"}}, MonotonicTime());
+  EXPECT_EQ(pods_asked(routes, {"a", "b"}, seconds(1)), "a");
+  routes.update({{"web", "10.0.0.2", "b"}}, MonotonicTime() + seconds(5));
+  EXPECT_EQ(pods_asked(routes, {"a", "b"}, milliseconds(5999)), "a");
+  EXPECT_EQ(pods_asked(routes, {"a", "b"}, seconds(6)), "b");
+  routes.update({}, MonotonicTime() + seconds(7));
+  EXPECT_EQ(pods_asked(routes, {"a", "b"}, seconds(8)), "");
+}
+
+TEST(ServiceRoutes, APodThatIsNoNodeGetsItsShareAtOnce) {
+  ServiceRoutes routes;
+  routes.update({{"web", "10.0.0.1", "a"}, {"web", "10.0.0.2", "b"}, {"web", "10.0.0.3", "c"}},
+                MonotonicTime());
+  EXPECT_EQ(pods_asked(routes, {"a", "b"}, Duration()), "ac");
+}
+
+TEST(Workloads, OnlyARollingDeploymentWithSeveralReplicasMustLoseNothing) {
+  const auto is_lossless = [](const char* kind, int replicas, const char* strategy) {
+    return read_workload(json::parse(fmt::format(
+                             R"({{"kind":"{}","spec":{{"replicas":{},"strategy":{{"type":"{}"}}}}}})", kind,
+                             replicas, strategy)))
+        .is_lossless;
+  };
+  EXPECT_TRUE(is_lossless("Deployment", 2, "RollingUpdate"));
+  EXPECT_FALSE(is_lossless("Deployment", 1, "RollingUpdate"));
+  EXPECT_FALSE(is_lossless("Deployment", 2, "Recreate"));
+  EXPECT_FALSE(is_lossless("StatefulSet", 3, ""));
+}
+
+TEST(Workloads, AScalingIsUndoneUnlessSomebodyHasScaledSince) {
+  json::value scaled = json::parse(scale_patch(2, 5));
+  EXPECT_THAT(unscale_patch(scaled).value(), HasSubstr(R"("replace","path":"/spec/replicas","value":2)"));
+  scaled.at("spec").at("replicas") = 7;
+  EXPECT_THAT(unscale_patch(scaled).value(), Not(HasSubstr("replicas")));
+  EXPECT_EQ(unscale_patch(json::parse(R"({"spec":{"replicas":5}})")), std::nullopt);
+}
+
+TEST(Workloads, ABudgetBlocksForGoodOnlyIfAllItsPodsAreHealthy) {
+  const auto budget = [](const char* app, int healthy, int desired) {
+    return fmt::format(
+        R"({{"metadata":{{"name":"{0}"}},"spec":{{"selector":{{"matchLabels":{{"app":"{0}"}}}}}},
+        "status":{{"disruptionsAllowed":0,"expectedPods":2,"currentHealthy":{1},"desiredHealthy":{2}}}}})",
+        app, healthy, desired);
+  };
+  const auto why = [](const std::string& items) {
+    Pod pod;
+    pod.labels = {{"app", "web"}};
+    return why_blocked_for_good(json::parse(R"({"items":[)" + items + "]}"), pod);
+  };
+  EXPECT_EQ(why(budget("web", 2, 2)), "the PodDisruptionBudget web needs all 2 pods to stay");
+  EXPECT_EQ(why(budget("web", 1, 1)), "");
+  EXPECT_EQ(why(budget("db", 2, 2)), "");
+  EXPECT_THAT(why(budget("web", 1, 1) + "," + budget("web", 1, 1)), HasSubstr("works with only one"));
+}
+
+TEST(Installer, TakesHooksByWeightAndOtherObjectsByKind) {
+  const auto object = [](const char* kind, const char* name, const char* hook, const char* weight) {
+    return json::parse(fmt::format(
+        R"({{"kind":"{}","metadata":{{"name":"{}","annotations":{{"helm.sh/hook":"{}","helm.sh/hook-weight":"{}"}}}}}})",
+        kind, name, hook, weight));
+  };
+  const std::vector<json::value> objects = {
+      object("Job", "a", "pre-install,pre-upgrade", "10"), object("Deployment", "b", "", ""),
+      object("Secret", "c", "pre-install", "-5"), object("Job", "d", "pre-install", "9"),
+      object("Secret", "e", "", "")};
+  const auto names = [&](const char* event) {
+    std::vector<std::string> all;
+    for (const json::value& each : objects_at(objects, event)) all.push_back(text_at(each, "/metadata/name"));
+    return all;
+  };
+  EXPECT_THAT(names("pre-install"), ElementsAre("c", "d", "a"));
+  EXPECT_THAT(names("pre-upgrade"), ElementsAre("a"));
+  EXPECT_THAT(names(""), ElementsAre("e", "b"));
+}
+
+}  // namespace
+}  // namespace ordeal::env::k8s
