@@ -5,6 +5,7 @@
 #include "checkers/formats/jsonl.h"
 #include "checkers/formats/jsonl_table.h"
 #include "common/prng.h"
+#include "tests/checkers/fuzz_range.h"
 
 #include <gtest/gtest.h>
 
@@ -105,7 +106,7 @@ TEST(HistoryTable, KeepsManyNamesApart) {
 }
 
 TEST(HistoryTable, KeepsEverything) {
-  for (std::uint64_t i = 0; i < 5'000; ++i) {
+  for (std::uint64_t i = 0; i < 5'000 / testing::kFuzzDivisor; ++i) {
     const History history = random_events(i);
     ASSERT_TRUE(HistoryTable(history).to_history() == history) << "seed " << kSeed << ", history " << i;
   }
@@ -203,14 +204,14 @@ void expect_same(const std::string& text, const std::string& what) {
 }
 
 TEST(JsonlTable, ReadsWhatTheOtherReaderReads) {
-  for (std::uint64_t i = 0; i < 5'000; ++i) {
+  for (std::uint64_t i = 0; i < 5'000 / testing::kFuzzDivisor; ++i) {
     expect_same(print_jsonl(random_events(i)),
                 "seed " + std::to_string(kSeed) + ", history " + std::to_string(i));
   }
 }
 
 TEST(JsonlTable, RefusesWhatTheOtherReaderRefuses) {
-  for (std::uint64_t i = 0; i < 30'000; ++i) {
+  for (std::uint64_t i = 0; i < 30'000 / testing::kFuzzDivisor; ++i) {
     Rng rng = Rng(kSeed).split("damage", i);
     std::string text = print_jsonl(random_events(i));
     constexpr std::string_view kBytes = "\"\\{}[],:0123456789-+.eE nulltrufase\n\r\t\x01\x80\xff";

@@ -18,7 +18,6 @@ echo "$call" >>"$CALLS"
 case $call in *"${FAIL:-nothing}"*) exit 1 ;; esac
 """
 CTEST = """case " $* " in
-  *" -N -L ^plain$ "*) echo '  Test  #2: causal_test' ;;
   *" -N -L "*) ;;
   *" -N "*) echo '  Test  #1: raft_test' ;;
   *) echo "divisor ${ORDEAL_FUZZ_DIVISOR:-none}: $*" >>"$CALLS.sizes"
@@ -83,14 +82,15 @@ class TestScript(Checkout):
         for call in ["style", "run --check", "campaigns build/dev/bin", "use_archive"]:
             self.assertIn(call, self.calls)
         left_out = self.calls.split("-L ^unit$ -E ")[1].split()[0]
-        self.assertIn(f"-R {left_out}|^causal_test$\n", self.calls)
+        self.assertIn(f"-R {left_out}\n", self.calls)
         self.assertNotIn("^long$", self.calls)
 
-    def test_ci_repeats_the_shortened_programs_at_full_size(self):
+    def test_long_repeats_the_shortened_programs_at_full_size(self):
+        sizes = self.root / "calls.sizes"
         self.shell(".ci/run")
-        sizes = (self.root / "calls.sizes").read_text()
-        self.assertRegex(sizes, r"divisor 10: .*\^unit")
-        self.assertRegex(sizes, r"divisor none: .*causal_test")
+        self.assertRegex(sizes.read_text(), r"divisor 10: .*\^unit")
+        self.shell("./test --long")
+        self.assertRegex(sizes.read_text(), r"divisor none: .*\^unit")
 
     def test_a_part_in_the_background_shows_its_output_and_its_skips(self):
         self.stand_in("tests/style", "echo 'skipped: no repository'")
@@ -112,7 +112,7 @@ class TestScript(Checkout):
         summary = self.shell("./test --deep").split("=== time\n")[1]
         for name, call in [("style", "style \n"), ("linters' tests", "style_test.py"),
                            ("bench", "run --check"), ("archive", "use_archive"),
-                           ("slow", "causal_test"), ("threads, TSan", "-L ^threads$"),
+                           ("slow", "-R ^(checkers_package_test"), ("threads, TSan", "-L ^threads$"),
                            ("core, ASan+UBSan", "-L ^core$"), ("build tests", "cmake --build build/dev")]:
             self.assertEqual(self.calls.count(call), 1, call)
             self.assertRegex(summary, rf"(?m)^{re.escape(name)}( +\d+:\d\d){{4}}$")
