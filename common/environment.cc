@@ -103,8 +103,9 @@ struct Describe {
     return map;
   }
   Value::Map operator()(const CpuFault& fault) const {
-    return {{"nodes", JsonFields::value_of(fault.nodes)},
-            {"share-percent", static_cast<std::int64_t>(fault.share)}};
+    Value::Map map{{"nodes", JsonFields::value_of(fault.nodes)}};
+    add_percent(map, "share-percent", fault.share);
+    return map;
   }
   Value::Map operator()(const MemoryFault& fault) const {
     return {{"nodes", JsonFields::value_of(fault.nodes)},

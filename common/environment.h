@@ -126,7 +126,7 @@ struct DiskFault {
 /// The nodes' programs get no more than this share of one processor.
 struct CpuFault {
   std::vector<NodeId> nodes;
-  std::uint32_t share = 0;  ///< percent
+  double share = 0;  ///< percent
 };
 /// The nodes' programs may allocate this much more, and then allocations fail. Removing the fault starts
 /// those that died of it.

@@ -16,6 +16,8 @@ constexpr std::size_t kRetiredMax = 1024;  ///< keys remembered for the final re
 constexpr std::size_t kSeenMax = 3;
 constexpr std::uint64_t kSmallDomain = 5;
 constexpr std::uint32_t kSkewHundredthsMax = 400;
+constexpr std::uint32_t kPaddedSizeMin = 32;  ///< more than any value has by itself
+constexpr std::uint32_t kPaddedSizeMax = 65536;
 
 /// rank to the power of -skew, scaled to an integer. std::pow differs between libraries, and a square root
 /// does not, so the fraction of the exponent is applied one binary digit at a time.
@@ -41,6 +43,7 @@ void read_registers(OptionReader& reader, WorkloadOptions& options) {
   reader.integer("operations_per_key", options.operations_per_key);
   reader.integer("concurrency_per_key", options.concurrency_per_key);
   reader.choice("values", options.unique_values, "unique", "small");
+  reader.integer("value_size", options.value_size);
   // What a mix leaves out is left out of the load.
   if (reader.has("mix")) options.read_weight = options.write_weight = options.cas_weight = 0;
   reader.map("mix", [&](OptionReader& mix) {
@@ -67,6 +70,11 @@ std::optional<OptionProblem> check_registers(const WorkloadOptions& options, con
        }) {
     if (problem) return problem;
   }
+  if (options.value_size != 0) {
+    if (auto problem =
+            check_option("workload.value_size", options.value_size, kPaddedSizeMin, kPaddedSizeMax))
+      return problem;
+  }
   if (options.skew_hundredths > kSkewHundredthsMax)
     return OptionProblem{"workload.skew",
                          fmt::format("is {}; allowed: 0 to 4", print_skew(options.skew_hundredths))};
@@ -86,11 +94,12 @@ std::string print_registers(const WorkloadOptions& options) {
       "  operations_per_key: {}\n"
       "  concurrency_per_key: {}\n"
       "  values: {}\n"
-      "  mix: {{read: {}, write: {}, cas: {}}}\n{}",
+      "  mix: {{read: {}, write: {}, cas: {}}}\n{}{}",
       options.keys, options.operations_per_key, options.concurrency_per_key,
       options.unique_values ? "unique" : "small", options.read_weight, options.write_weight,
       options.cas_weight,
-      options.skew_hundredths == 0 ? "" : fmt::format("  skew: {}\n", print_skew(options.skew_hundredths)));
+      options.skew_hundredths == 0 ? "" : fmt::format("  skew: {}\n", print_skew(options.skew_hundredths)),
+      options.value_size == 0 ? "" : fmt::format("  value_size: {}\n", options.value_size));
 }
 
 }  // namespace

@@ -28,6 +28,8 @@ struct RegisterOptions {
   /// by the run too.
   bool writes_once = false;
   bool unique_values = true;  ///< "<process>-<sequence>", so that a value names its write; else "0" to "4"
+  /// Bytes of each value in the system. The history has the short value that it stands for. 0: no padding.
+  std::uint32_t value_size = 0;
   std::uint32_t read_weight = 5;
   std::uint32_t write_weight = 3;
   std::uint32_t cas_weight = 2;

@@ -1,5 +1,6 @@
 #include "controller/run/client_pool.h"
 
+#include "controller/clients/padded_client.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/run/holder_link.h"
@@ -73,6 +74,8 @@ void ClientPool::renew(Slot slot, ProcessId process) {
   state.client = state.placed ? make_holder_link(faults_.holders()->holder_of(process))
                               : make_client_(process, state.of_examiner ? examiner_plan_ : plan_);
   ORDEAL_CHECK(state.client != nullptr);
+  if (plan_.workload.value_size > 0)
+    state.client = with_padding(std::move(state.client), plan_.workload.value_size);
   if (traffic_ && state.of_load)
     state.client = with_policies(std::move(state.client), process, plan_, *traffic_);
   state.rng = rng_.split("client", static_cast<std::uint64_t>(process.value()));

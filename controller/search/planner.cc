@@ -18,6 +18,8 @@ constexpr std::array<std::pair<Method, double>, 5> kShares = {{{Method::kAimed, 
 constexpr int kCandidates = 16;
 constexpr int kRefusalsMax = 30;
 constexpr std::size_t kEventsPerRunMax = 600;
+/// A busy machine can spoil one.
+constexpr std::uint32_t kLongValueTriesMax = 2;
 
 /// How many routes that are understood show the same symptom. The more, the likelier this one adds nothing.
 double count_like(const Route& route, const Problem& problem, const std::vector<Problem>& problems) {
@@ -209,6 +211,10 @@ void Planner::add(std::vector<Record> records) {
     const Record& record = records_.emplace_back(std::move(added));
     experience_.add(record, catalogue_.add_last(records_));
     last_number_ = std::max(last_number_, record.job.number);
+    if (record.job.tries_long_values()) {
+      ++long_value_tries_;
+      takes_long_values_ = takes_long_values_ || record.verdict == report::RunVerdict::kValid;
+    }
     Duration& spent = record.job.explores ? exploring_ : shrinking_;
     spent = spent + record.took;
     std::erase_if(replays_,
@@ -276,6 +282,13 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
   // The workloads take turns, because some bugs show in only one.
   Job job{0, true, scope_.bases[(explorations_ + scope_.shard) % scope_.bases.size()], {}};
   job.base.time_limit = seconds(6);
+  const bool may_pad = scope_.value_size > 0 && job.base.workload.name == "register";
+  if (may_pad && !records_.empty() && !takes_long_values_ && long_value_tries_ < kLongValueTriesMax &&
+      std::ranges::none_of(running, &Job::tries_long_values)) {
+    job.base.workload.value_size = scope_.value_size;
+    job.base.time_limit = seconds(2);
+    return job;
+  }
   // The first runs know no points yet. Later ones are long enough to make up for a slow start.
   const Duration usual =
       !records_.empty() ? std::clamp(experience_.overhead() * 9, seconds(25), seconds(180)) : seconds(16);
@@ -285,6 +298,9 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
     crowded.base.load.concurrency = scope_.crowd;
     if (scope_.allows(crowded)) job = std::move(crowded);
   }
+  // A torn loss or a short write cuts only a record that spans sectors.
+  if (may_pad && takes_long_values_ && restarts && rng.chance(1, 2))
+    job.base.workload.value_size = scope_.value_size;
   RunComposer(*this, scope_, job, running, restarts, rng)
       .fill(std::min(usual,
                      std::max(left - experience_.overhead() - (problems_.empty() ? Duration() : seconds(20)),

@@ -23,6 +23,7 @@ struct Scope {
   std::uint32_t crowd = 0;  ///< the clients of some runs; 0: all runs have those of their base
   /// Whether the environment can run a valid plan. Null: any.
   std::function<bool(const Plan&)> can_run = nullptr;
+  std::uint32_t value_size = 0;  ///< of the registers of some runs; 0: all runs have short values
 
   [[nodiscard]] bool allows(const Job& job) const;
 };
@@ -58,6 +59,8 @@ class Planner {
   std::vector<Problem> problems_;
   std::uint64_t last_number_ = 0;
   std::uint64_t explorations_ = 0;
+  bool takes_long_values_ = false;
+  std::uint32_t long_value_tries_ = 0;
   Duration exploring_;
   Duration shrinking_;
 };

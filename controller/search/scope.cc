@@ -20,6 +20,8 @@ namespace {
 
 constexpr std::size_t kBasesMax = 64;
 constexpr std::uint32_t kCrowdMax = 20;
+/// More than a sector, and no multiple of one.
+constexpr std::uint32_t kLongValueSize = 700;
 
 /// An application may queue what it cannot do at once, and the last reads would then miss it.
 bool load_may_rise(const Plan& plan) {
@@ -237,6 +239,12 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   setting.scope.known = declared.known;
   if (!options.concurrency && std::ranges::all_of(setting.scope.bases, load_may_rise))
     setting.scope.crowd = std::min(kCrowdMax, 6 * usual->plan.nodes);
+  const auto cuts_writes = [](const FaultRequest& request) {
+    return request.shape == "torn" || request.shape == "short-write";
+  };
+  if (std::ranges::any_of(setting.scope.repertoire.requests, cuts_writes) && !has_own_workload(usual->plan) &&
+      usual->plan.workload.value_size == 0)
+    setting.scope.value_size = kLongValueSize;
   setting.identity = *identity + std::string(place.name);
   return setting;
 }

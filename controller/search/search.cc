@@ -96,6 +96,7 @@ class Search {
     base.expect_recovery = job.base.expect_recovery;
     base.time_limit = job.base.time_limit;
     if (job.base.load.concurrency == setting_.scope.crowd) base.load.concurrency = setting_.scope.crowd;
+    base.workload.value_size = job.base.workload.value_size;
     base.stop_at_violation = job.base.stop_at_violation;
     return base;
   }

@@ -43,6 +43,10 @@ struct Job {
   [[nodiscard]] std::uint64_t key() const;
   /// The options of the system, which decide how it uses its files.
   [[nodiscard]] std::string settings() const;
+  /// It has no faults, and only shows whether the system and its client take long values.
+  [[nodiscard]] bool tries_long_values() const {
+    return explores && trials.empty() && base.workload.value_size > 0;
+  }
 };
 
 /// When the event is over at the latest, from the start of its round.

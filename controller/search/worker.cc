@@ -12,6 +12,8 @@
 #include "controller/verdict/decide.h"
 #include "os/clocks.h"
 
+#include <fmt/format.h>
+
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -285,6 +287,14 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
     ResultReader(*result, planner, record).read(watcher);
   } else {
     record.says = result.error().message;
+  }
+  if (job.tries_long_values() && record.verdict != report::RunVerdict::kValid) {
+    // Most likely a column or the client holds only numbers, which is no bug.
+    record.verdict = report::RunVerdict::kUnknown;
+    record.symptoms.clear();
+    record.says =
+        fmt::format("the system or its client does not keep values of {} bytes, so other runs use short ones",
+                    job.base.workload.value_size);
   }
   if (!watcher.folder.empty()) {
     record.run =

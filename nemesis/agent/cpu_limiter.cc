@@ -75,7 +75,7 @@ bool CpuLimiter::wait(Duration length) {
 }
 
 void CpuLimiter::run(std::uint32_t share) {
-  const Duration quota = kPeriod * share / 100;
+  const Duration quota = kPeriod * share / 1'000'000;
   MeteredFamily family;
   // What it uses beyond its quota between two looks is taken from the next periods.
   Duration debt;

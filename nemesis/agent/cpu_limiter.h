@@ -20,7 +20,7 @@ class CpuLimiter {
   CpuLimiter& operator=(const CpuLimiter&) = delete;
   ~CpuLimiter() { stop(); }
 
-  /// In percent. Requires: nobody else stops the replica meanwhile.
+  /// In millionths. Requires: nobody else stops the replica meanwhile.
   void start(std::uint32_t share);
   /// The replica runs again when this returns.
   void stop();

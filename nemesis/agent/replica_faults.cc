@@ -18,6 +18,7 @@ constexpr std::string_view kPower = "power";
 constexpr std::string_view kPause = "pause";
 constexpr std::string_view kCpu = "cpu";
 constexpr const char* kShare = "share_percent";
+constexpr const char* kFineShare = "share_ppm";
 constexpr const char* kClean = "clean";
 constexpr const char* kShape = "shape";
 constexpr const char* kSeed = "seed";
@@ -66,12 +67,14 @@ Duration least_grace(const std::vector<WantedFault>& faults) {
   return milliseconds(least.value_or(0));
 }
 
-/// The least that any fault leaves it, in percent; 0: none is there.
+/// The least that any fault leaves it, in millionths; 0: none is there.
 std::uint32_t least_share(const std::vector<WantedFault>& faults) {
   std::int64_t least = 0;
   for (const WantedFault& fault : faults) {
     if (fault.body.kind != kCpu) continue;
-    const std::int64_t share = fault.body.members.at(kShare).get_int64();
+    const auto* fine = fault.body.members.if_contains(kFineShare);
+    const std::int64_t share =
+        fine != nullptr ? fine->get_int64() : fault.body.members.at(kShare).get_int64() * 10'000;
     least = least == 0 ? share : std::min(least, share);
   }
   return static_cast<std::uint32_t>(least);
@@ -154,9 +157,10 @@ Result<boost::json::object> ReplicaFaults::read(std::string_view kind, JsonObjec
   }
   if (kind == kPower) return read_power(body);
   if (kind != kCpu) return boost::json::object();
-  const auto share = body.integer(kShare, 1, 100);
+  const bool is_fine = body.has(kFineShare);
+  const auto share = is_fine ? body.integer(kFineShare, 1000, 1'000'000) : body.integer(kShare, 1, 100);
   if (!share) return share.error();
-  return boost::json::object{{kShare, *share}};
+  return boost::json::object{{is_fine ? kFineShare : kShare, *share}};
 }
 
 Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFault>& others) const {

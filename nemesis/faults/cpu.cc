@@ -9,15 +9,13 @@ std::vector<Figure> Cpu::figures() const {
 }
 
 Status Cpu::check(const FaultRequest& request, std::uint32_t nodes) const {
-  if (Status whole = check_whole_percent(request.figures); !whole.ok()) return whole;
   return check_node_fault(request, nodes, {});
 }
 
 Result<FaultSpec> Cpu::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {
   auto nodes = choose_nodes(request, cluster, {}, rng);
   if (!nodes.ok()) return nodes.error();
-  return FaultSpec(
-      CpuFault{std::move(nodes).value(), static_cast<std::uint32_t>(percent_or(request.figures, 10))});
+  return FaultSpec(CpuFault{std::move(nodes).value(), percent_or(request.figures, 10)});
 }
 
 }  // namespace ordeal

@@ -24,11 +24,6 @@ double percent_or(const Figures& figures, double otherwise) {
   return found == figures.end() ? otherwise : static_cast<double>(found->second) / 10;
 }
 
-Status check_whole_percent(const Figures& figures) {
-  if (figure_or(figures, kShareKey, 0) % 10 == 0) return {};
-  return invalid_argument("a share of a processor must be a whole percentage, from 1% to 100%");
-}
-
 std::int64_t figure_or(const Figures& figures, std::string_view key, std::int64_t otherwise) {
   const auto found = figures.find(key);
   return found == figures.end() ? otherwise : found->second;

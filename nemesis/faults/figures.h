@@ -31,8 +31,6 @@ using Figures = std::map<std::string, std::int64_t, std::less<>>;
 inline constexpr std::string_view kShareKey = "share";
 [[nodiscard]] Figure share_figure(std::vector<std::string_view> shapes);
 [[nodiscard]] double percent_or(const Figures& figures, double otherwise);
-/// For a share of a processor.
-[[nodiscard]] Status check_whole_percent(const Figures& figures);
 /// As a plan has it.
 [[nodiscard]] std::string print_figure(const Figure& figure, std::int64_t value);
 

@@ -29,8 +29,6 @@ std::vector<Figure> Gray::figures() const {
 }
 
 Status Gray::check(const FaultRequest& request, std::uint32_t nodes) const {
-  if (Status whole = check_whole_percent(request.figures); !whole.ok() && request.shape == "slow-cpu")
-    return whole;
   return check_node_fault(request, nodes, shapes());
 }
 
@@ -39,7 +37,7 @@ Result<FaultSpec> Gray::choose(const FaultRequest& request, const ClusterView& c
   if (!chosen.ok()) return chosen.error();
   const std::vector<NodeId> nodes = std::move(chosen).value();
   const auto percent = [&](double usual) { return percent_or(request.figures, usual); };
-  if (request.shape == "slow-cpu") return FaultSpec(CpuFault{nodes, static_cast<std::uint32_t>(percent(10))});
+  if (request.shape == "slow-cpu") return FaultSpec(CpuFault{nodes, percent(10)});
   if (request.shape == "flaky-requests") return FaultSpec(RequestFault{nodes, percent(30)});
   if (request.shape == "slow-sync") {
     DiskFault slow;

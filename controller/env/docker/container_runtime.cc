@@ -181,7 +181,7 @@ Async<Result<Endpoint>> ContainerRuntime::locate(Transport& transport, Endpoint 
   co_return with_addresses(std::move(last), *state);
 }
 
-Async<Status> ContainerRuntime::limit_cpu(Transport& transport, NodeId node, std::uint32_t share) {
+Async<Status> ContainerRuntime::limit_cpu(Transport& transport, NodeId node, double share) {
   const ContainerState& target = member_of(node).target;
   const std::string wanted = update_body(target.cpu, share);
   Status done = co_await tell(transport, target.id, "update", wanted);

@@ -31,7 +31,7 @@ class ContainerRuntime : public NodeRuntime {
   /// Also starts the agent there.
   Async<Result<Endpoint>> locate(Transport& transport, Endpoint last) override;
   [[nodiscard]] std::vector<NodeId> take_lost() override { return std::exchange(lost_, {}); }
-  Async<Status> limit_cpu(Transport& transport, NodeId node, std::uint32_t share) override;
+  Async<Status> limit_cpu(Transport& transport, NodeId node, double share) override;
   Async<Result<CpuPeriods>> count_periods(Transport& transport, NodeId node) override;
 
  private:

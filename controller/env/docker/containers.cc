@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <fstream>
 
 namespace ordeal::env::docker {
@@ -106,9 +107,9 @@ std::string create_body(const ContainerSpec& spec) {
   return json::serialize(root);
 }
 
-std::string update_body(const CpuLimit& limit, std::uint32_t share) {
+std::string update_body(const CpuLimit& limit, double share) {
   const auto lowered = [share](std::int64_t own, std::int64_t whole) {
-    const std::int64_t wanted = whole * share / 100;
+    const std::int64_t wanted = std::llround(static_cast<double>(whole) * share / 100);
     if (own <= 0) return share == 0 ? -1 : wanted;
     return share == 0 ? own : std::min(own, wanted);
   };

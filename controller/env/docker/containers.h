@@ -51,7 +51,7 @@ struct CpuLimit {
 };
 /// The body of POST /containers/ID/update that lowers this limit to `share` percent of one processor; with
 /// 0, the one that restores it.
-[[nodiscard]] std::string update_body(const CpuLimit& limit, std::uint32_t share);
+[[nodiscard]] std::string update_body(const CpuLimit& limit, double share);
 /// Of GET /containers/ID/stats.
 [[nodiscard]] Result<CpuPeriods> parse_periods(std::string_view body);
 

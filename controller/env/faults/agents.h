@@ -72,18 +72,18 @@ class Agents final : public FaultInjector {
     bool settling = false;  ///< the runtime is at work on it
     MonotonicTime left;
     MonotonicTime returned;
-    MonotonicTime lost_until;                ///< its last return from an absence that no fault asked for
-    std::string address;                     ///< when it was last present
-    std::uint64_t moves_told = 0;            ///< `moves_` of the addresses that its agent has
-    std::set<std::string> missed_removals;   ///< paths; an agent that was only silent still has those faults
-    std::optional<std::uint32_t> share = 0;  ///< its limit of processor time; none: a change failed
+    MonotonicTime lost_until;               ///< its last return from an absence that no fault asked for
+    std::string address;                    ///< when it was last present
+    std::uint64_t moves_told = 0;           ///< `moves_` of the addresses that its agent has
+    std::set<std::string> missed_removals;  ///< paths; an agent that was only silent still has those faults
+    std::optional<double> share = 0;        ///< its limit of processor time; none: a change failed
   };
   /// What the faults that are not on their way out want of the runtime for one node.
   struct Wanted {
     Condition condition = Condition::kRunning;
     Duration grace;  ///< of a clean stop; zero: it is killed at once
     bool deletes_pod = false;
-    std::uint32_t share = 0;
+    double share = 0;
   };
   /// What a probe saw.
   struct Probed {

@@ -11,7 +11,7 @@ Async<Status> NodeRuntime::delete_pod(Transport&, NodeId) {
   co_return Error{ErrorCode::kUnsupported, "this environment has no pods to delete"};
 }
 
-Async<Status> NodeRuntime::limit_cpu(Transport&, NodeId, std::uint32_t) {
+Async<Status> NodeRuntime::limit_cpu(Transport&, NodeId, double) {
   co_return Error{ErrorCode::kUnsupported, "this environment cannot limit CPU time"};
 }
 

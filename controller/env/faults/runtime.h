@@ -82,7 +82,7 @@ class NodeRuntime {
   [[nodiscard]] virtual std::optional<std::string> prober_address(NodeId /*node*/) { return std::nullopt; }
 
   /// In percent of one processor, read back; 0: as it was before the run.
-  virtual Async<Status> limit_cpu(Transport& transport, NodeId node, std::uint32_t share);
+  virtual Async<Status> limit_cpu(Transport& transport, NodeId node, double share);
   virtual Async<Result<CpuPeriods>> count_periods(Transport& transport, NodeId node);
 };
 

@@ -54,6 +54,13 @@ std::int64_t ppm_of(double percent) {
   return std::llround(percent * 10'000);
 }
 
+/// An older agent knows only whole percentages.
+json::object share_body(const char* kind, double percent) {
+  const std::int64_t ppm = ppm_of(percent);
+  if (ppm % 10'000 == 0) return {{"kind", kind}, {"share_percent", ppm / 10'000}};
+  return {{"kind", kind}, {"share_ppm", ppm}};
+}
+
 /// At the node to which the packets go. The caller adds where they come from.
 json::object packets_body(const PacketFault& fault, Duration lease) {
   json::object body{{"kind", "packets"}, {"ttl_ms", lease.ms()}};
@@ -161,17 +168,13 @@ struct BodiesOf {
     return seeded_for(fault.nodes, std::move(body), fault.seed);
   }
   Result<Bodies> operator()(const CpuFault& fault) const {
-    return same_for(fault.nodes, json::object{{"kind", "cpu"}, {"share_percent", fault.share}});
+    return same_for(fault.nodes, share_body("cpu", fault.share));
   }
   Result<Bodies> operator()(const MemoryFault& fault) const {
     return same_for(fault.nodes, json::object{{"kind", "memory"}, {"headroom_bytes", fault.headroom_bytes}});
   }
   Result<Bodies> operator()(const RequestFault& fault) const {
-    const std::int64_t ppm = ppm_of(fault.share);
-    // An older agent knows only whole percentages.
-    return same_for(fault.nodes, ppm % 10'000 == 0
-                                     ? json::object{{"kind", "requests"}, {"share_percent", ppm / 10'000}}
-                                     : json::object{{"kind", "requests"}, {"share_ppm", ppm}});
+    return same_for(fault.nodes, share_body("requests", fault.share));
   }
   Result<Bodies> operator()(const RemoteFault& fault) const {
     if (fault.messages && fault.messages->of_lookups)

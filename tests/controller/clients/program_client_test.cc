@@ -1,6 +1,7 @@
 #include "controller/clients/program_client.h"
 
 #include "checkers/formats/json_text.h"
+#include "controller/clients/padded_client.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -27,6 +28,32 @@ TEST(ProgramClient, AnAnswerThatLeavesOutWhatWasReadProvesNothing) {
   }
   const Value::List steps(1, Value(Value::List{"r", "x", Value()}));
   EXPECT_EQ(outcome_of_answer("txn", {}, steps, R"({"type":"ok"})").type, OpType::kInfo);
+}
+
+TEST(PaddedClient, SendsLongValuesAndTakesBackOnlyWholeOnes) {
+  const auto client = with_padding(std::make_unique<ProgramClient>(ProcessId(1), ProgramClientOptions()), 32);
+  Rng rng{1};
+  Value sent;
+  const auto ask = [&](const char* f, Value value, const std::string& read) {
+    Op op;
+    op.f = f;
+    op.key = "x";
+    op.value = std::move(value);
+    const WireRequest line = client->on({}, rng, Invoke{op}).sends.at(0);
+    sent = *parse_json(line.body)->find("value");
+    const std::string answer = R"({"type":"ok","value":")" + read + R"("})";
+    return client->on({}, rng, WireReply{line.id, 200, answer}).outcome.value().value;
+  };
+  const std::string number = std::string(30, '0') + "17";
+  const std::string text = std::string(29, '.') + "0-5";
+  const Value change = Value::List{"0-5", 17};
+  EXPECT_EQ(ask("cas", change, ""), change);
+  EXPECT_EQ(sent, Value(Value::List{text, number}));
+  EXPECT_EQ(ask("read", {}, number), Value(17));
+  EXPECT_EQ(ask("read", {}, text), Value("0-5"));
+  EXPECT_NE(ask("read", {}, number.substr(0, 20)), Value(17));
+  EXPECT_NE(ask("read", {}, "x" + number.substr(1)), Value(17));
+  EXPECT_NE(ask("read", {}, text.substr(1)), Value("0-5"));
 }
 
 TEST(ProgramClient, TakesIdsOfAnySize) {

@@ -168,6 +168,28 @@ TEST(SearchPlanner, TriesEveryPointOfACorrectSystemWithEveryAction) {
     EXPECT_GT(planner.experience().effort(method).trials, 0U) << to_text(method);
 }
 
+TEST(SearchPlanner, GivesLongValuesToSomeRunsOnlyIfTheSystemKeepsThem) {
+  for (const bool keeps : {true, false}) {
+    Scope scope = imagined_scope();
+    scope.value_size = 700;
+    Planner planner(scope, {});
+    explore(planner, 20, [&](const Job& job) {
+      Record record = imagine(job, kNoBug);
+      if (job.tries_long_values() && !keeps) record.verdict = report::RunVerdict::kUnknown;
+      return record;
+    });
+    int tries = 0;
+    std::set<std::uint32_t> sizes;
+    for (const Record& record : planner.records()) {
+      tries += record.job.tries_long_values() ? 1 : 0;
+      if (!record.job.trials.empty()) sizes.insert(record.job.base.workload.value_size);
+    }
+    EXPECT_EQ(tries, keeps ? 1 : 2);
+    EXPECT_EQ(sizes.contains(700), keeps);
+    EXPECT_TRUE(sizes.contains(0));
+  }
+}
+
 TEST(SearchPlanner, FindsAndShrinksACrashDuringTheRecoveryFromACrash) {
   Planner planner(imagined_scope(), {});
   explore(planner, 60, at_point(kRepair));

@@ -39,7 +39,7 @@ TEST(Figures, ReplaceTheUsualMagnitude) {
   EXPECT_EQ(std::get<ClockFault>(choose_with({"clock", "slow", "n1", {{"ppm", 100}}})).rate_ppm, -100);
   EXPECT_EQ(std::get<DiskFault>(choose_with({"disk", "slow", "n1", {{"delay", seconds(1).ns()}}})).delay,
             seconds(1));
-  EXPECT_EQ(std::get<CpuFault>(choose_with({"cpu", "", "n1", {{"share", 250}}})).share, 25U);
+  EXPECT_EQ(std::get<CpuFault>(choose_with({"cpu", "", "n1", {{"share", 125}}})).share, 12.5);
 }
 
 TEST(Figures, AreRefusedWhereTheyMeanNothing) {
@@ -47,7 +47,6 @@ TEST(Figures, AreRefusedWhereTheyMeanNothing) {
             "packets loss has no parameter 'delay'; allowed: share, sample");
   EXPECT_EQ(refusal_of({"kill", "", "n1", {{"share", 5}}}), "kill has no parameter 'share'");
   EXPECT_EQ(refusal_of({"packets", "loss", "n1", {{"share", 1010}}}), "share is 101; allowed: 0.1% to 100");
-  EXPECT_THAT(refusal_of({"cpu", "", "n1", {{"share", 25}}}), HasSubstr("must be a whole percentage"));
   EXPECT_THAT(refusal_of({"packets", "delay", "n1", {{"delay", seconds(61).ns()}}}),
               HasSubstr("allowed: 1us to 1m"));
 }

@@ -172,6 +172,7 @@ TEST_F(DockerReplies, AProjectThatCannotBeTestedSaysWhy) {
 
 TEST(DockerLimits, AreLoweredAndRestoredInTheFormThatTheContainerHas) {
   EXPECT_EQ(update_body({}, 10), R"({"CpuQuota":10000})");
+  EXPECT_EQ(update_body({}, 12.5), R"({"CpuQuota":12500})");
   EXPECT_EQ(update_body({}, 0), R"({"CpuQuota":-1})");
   EXPECT_EQ(update_body({0, 25'000, 50'000}, 10), R"({"CpuQuota":5000})");
   EXPECT_EQ(update_body({0, 25'000, 50'000}, 90), R"({"CpuQuota":25000})") << "never more than it had";
