@@ -13,12 +13,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 namespace ordeal::verdict {
 namespace {
 
 constexpr const char* kChangesChecker = "changes";
+/// After a heal, errors are still the fault's for this long.
+constexpr Duration kAftermath = seconds(10);
 
 bool says(const Value& measured, std::string_view name) {
   const Value* flag = measured.find(name);
@@ -66,6 +68,20 @@ std::string shape_of_error(const std::string& error) {
   return shape;
 }
 
+/// How the requests of some time ended.
+struct ErrorCounts {
+  std::size_t requests = 0;
+  std::map<std::string, std::size_t> by_shape;
+
+  /// Whether these have the error too, and not far more seldom. Errors come in bursts, so the margin is wide.
+  [[nodiscard]] bool explains(const std::string& shape, const ErrorCounts& later) const {
+    constexpr std::size_t kMargin = 5;
+    const auto own = by_shape.find(shape);
+    return own != by_shape.end() &&
+           later.by_shape.at(shape) * requests <= kMargin * (own->second + 2) * later.requests;
+  }
+};
+
 /// The setting that usually causes a loss which began this long after the change did.
 std::string hint_for_loss(const FaultRecord& change, Duration first) {
   constexpr Duration kWarmUp = seconds(2);
@@ -94,8 +110,7 @@ std::string hint_for_loss(const FaultRecord& change, Duration first) {
                ? "a `readinessProbe` that passes before the pod can serve"
                : "a missing `readinessProbe`, so a new pod gets requests before it serves";
   return "a `preStop` or a `terminationGracePeriodSeconds` that is shorter than the requests, or a sidecar "
-         "that "
-         "stops before the main container";
+         "that stops before the main container";
 }
 
 class ChangeJudge {
@@ -116,6 +131,12 @@ class ChangeJudge {
     if (is_owed && says(measured, "without_service"))
       return decision_.unchecked.push_back(
           {"change-requests", "the requests during " + what + ", because no Service is known to lead there"});
+    if (!facts_.plan.expect_lossless && says(measured, "mixed"))
+      decision_.unchecked.push_back(
+          {"change-requests",
+           fmt::format("the requests during {}, because not all are rolling Deployments with several "
+                       "replicas. To count them, add `expect: {{lossless: true}}`",
+                       what)});
     // Until its hooks have finished, an upgrade has stopped no pod.
     const bool only_hooks = !is_owed && !facts_.plan.expect_lossless && says(measured, "hooks");
     if (is_owed || only_hooks)
@@ -187,38 +208,51 @@ class ChangeJudge {
     decision_.stalled.push_back(change.asked);
   }
 
-  /// Those of the baseline, and those that an earlier fault still caused.
-  [[nodiscard]] std::set<std::string> usual_errors(const FaultRecord& change) const {
+  /// Whether it met no fault, and no recovery from one. Standing faults are part of the baseline.
+  [[nodiscard]] bool is_calm(const LoadRequest& request) const {
     const report::PhaseSpan* load = load_phase(facts_.info);
-    Duration first = change.asked;
-    for (const FaultRecord& fault : facts_.faults) {
-      if (load == nullptr || fault.asked >= load->from) first = std::min(first, fault.asked);
-    }
-    std::set<std::string> errors;
+    const auto is_during = [&](const FaultRecord& fault) {
+      return !fault.skipped && !fault.declined && (load == nullptr || fault.asked >= load->from) &&
+             request.ended >= fault.asked && request.sent <= fault.to(end_) + kAftermath;
+    };
+    const auto is_inside = [&](const RoundSpan& round) {
+      return round.healed && request.ended >= *round.healed && request.sent <= round.recovered.value_or(end_);
+    };
+    return std::ranges::none_of(facts_.faults, is_during) &&
+           std::ranges::none_of(facts_.info.rounds, is_inside);
+  }
+
+  template <class Fits>
+  [[nodiscard]] ErrorCounts count_errors(const Fits& fits) const {
+    ErrorCounts counts;
     for (const LoadRequest& request : requests_) {
-      const bool is_recent = request.sent >= change.asked - seconds(1) && request.ended < change.asked;
-      if (request.error && (request.ended < first || is_recent))
-        errors.insert(shape_of_error(*request.error));
+      if (!fits(request)) continue;
+      ++counts.requests;
+      if (request.error) ++counts.by_shape[shape_of_error(*request.error)];
     }
-    return errors;
+    return counts;
   }
 
   void judge_requests(const FaultRecord& change, Duration until, const std::string& what) {
     // A controller that is stalled learns of a removal even later than the load is meant to.
     constexpr Duration kStallReach = seconds(2);
     current_ = change.id;
-    const std::set<std::string> usual = usual_errors(change);
+    const auto is_judged = [&](const LoadRequest& request) {
+      return request.ended >= change.asked && request.sent <= until &&
+             !meets_other_fault(request.sent, request.ended);
+    };
+    const ErrorCounts during = count_errors(is_judged);
+    // An earlier fault may still cause them.
+    const ErrorCounts recent = count_errors([&](const LoadRequest& request) {
+      return request.sent >= change.asked - seconds(1) && request.ended < change.asked;
+    });
     std::vector<LoadRequest> lost;
-    std::size_t sent = 0;
     std::size_t as_usual = 0;
     bool was_stalled = false;
     for (const LoadRequest& request : requests_) {
-      if (request.ended < change.asked || request.sent > until ||
-          meets_other_fault(request.sent, request.ended))
-        continue;
-      ++sent;
-      if (!request.error) continue;
-      if (usual.contains(shape_of_error(*request.error))) {
+      if (!request.error || !is_judged(request)) continue;
+      const std::string shape = shape_of_error(*request.error);
+      if (calm_.explains(shape, during) || recent.explains(shape, during)) {
         ++as_usual;
       } else if (stalls_.disturb(request.sent - kStallReach, request.ended)) {
         was_stalled = true;
@@ -226,13 +260,14 @@ class ChangeJudge {
         lost.push_back(request);
       }
     }
-    if (!lost.empty()) return accuse(change, what, lost, sent);
+    if (!lost.empty()) return accuse(change, what, lost, during.requests);
     if (was_stalled) return excuse(change, "requests failed during " + what);
-    if (sent > 0 && as_usual == 0) return void(++lossless_);
+    if (during.requests > 0 && as_usual == 0) return void(++lossless_);
     decision_.unchecked.push_back(
-        {"change-requests", sent == 0 ? "the requests during " + what + ", because all met another fault"
-                                      : fmt::format("{} that failed during {}, because some did so before it",
-                                                    plural(as_usual, "request"), what)});
+        {"change-requests", during.requests == 0
+                                ? "the requests during " + what + ", because all met another fault"
+                                : fmt::format("{} that failed during {}, because some also do without it",
+                                              plural(as_usual, "request"), what)});
   }
 
   void accuse(const FaultRecord& change, const std::string& what, const std::vector<LoadRequest>& lost,
@@ -254,6 +289,7 @@ class ChangeJudge {
   const Duration end_;
   const StallTimes stalls_{facts_.history};
   const std::vector<LoadRequest> requests_ = load_requests(facts_);
+  const ErrorCounts calm_ = count_errors([this](const LoadRequest& request) { return is_calm(request); });
   Finding finding_{kChangesChecker, Verdict::kInvalid, "", {}, {}};
   std::string current_;  ///< the id of the change that is being judged
   std::size_t changes_ = 0;

@@ -14,15 +14,22 @@ namespace ordeal::verdict {
 
 void judge_platform_ends(const RoundFacts& facts, Decision& decision) {
   constexpr std::size_t kEndsShownMax = 20;
+  constexpr const char* kExcusedEnd = "container-end";
   const StallTimes stalls(facts.history);
   Finding finding{"containers", Verdict::kInvalid, "", {}, {}};
   for (const std::size_t line : nemesis_lines(facts.history, kNodeEnded)) {
     const Op end = facts.history.op(line);
     const std::string cause = detail_text(end.value, "cause");
-    if (end.value.find("excused") != nullptr || std::ranges::count(facts.plan.expect_restarts, cause) > 0)
-      continue;
+    if (std::ranges::count(facts.plan.expect_restarts, cause) > 0) continue;
     const std::string what =
         fmt::format("{} was ended by {}", detail_text(end.value, "node"), terminal_text(end.error, 200));
+    if (end.value.find("excused") != nullptr) {
+      if (std::ranges::count(decision.unchecked, kExcusedEnd, &Unchecked::code) == 0)
+        decision.unchecked.push_back(
+            {kExcusedEnd,
+             fmt::format("why {}, because a fault had killed, paused or throttled it shortly before", what)});
+      continue;
+    }
     if (stalls.disturb(Duration(detail_number(end.value, "earliest")), end.time)) {
       blame_stall(what, decision);
       decision.stalled.push_back(end.time);

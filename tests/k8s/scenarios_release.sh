@@ -70,6 +70,8 @@ upgrades() {
   accused 'hint: .*a hook that changes' "${lifecycle[@]}" --plan plan.yaml
   changes 'fault: upgrade, set: {version: 2, migration: exit 1}'
   accused 'the Job migrate-.* failed' "${lifecycle[@]}" --plan plan.yaml
+  changes 'fault: upgrade, set: {version: 2, migration: exit 1, migrationRetries: 6}'
+  accused 'the Job migrate-.* failed, and has not succeeded' "${lifecycle[@]}" --plan plan.yaml
 }
 
 # Neither a pod of a rollout nor a hook gets out, and the user's own release notices nothing.

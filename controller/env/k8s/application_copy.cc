@@ -88,13 +88,15 @@ class ApplicationCopy final : public SupervisedPods {
   /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
-    std::vector<std::string> words = {"sh",
-                                      "-c",
-                                      R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")",
-                                      pod_file(node),
-                                      "exec",  // A caller may add flags after this word.
-                                      "--namespace=" + api_.access().name_space,
-                                      "--container=" + member.container};
+    std::vector<std::string> words = {
+        "sh",
+        "-c",
+        R"(command -v kubectl > /dev/null || { echo kubectl is not installed >&2; exit 1; }; )"
+        R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")",
+        pod_file(node),
+        "exec",  // A caller may add flags after this word.
+        "--namespace=" + api_.access().name_space,
+        "--container=" + member.container};
     std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
     words.emplace_back("--");
     return words;
@@ -278,7 +280,7 @@ class ApplicationCopy final : public SupervisedPods {
   }
 
   [[nodiscard]] Status explain_delay(Status status) const {
-    if (status.ok() || status.error().code != ErrorCode::kUnavailable) return status;
+    if (status.ok() || status.error().code != ErrorCode::kUnavailable || interrupts() > 0) return status;
     return invalid_argument(
         fmt::format("the application did not start within {}: {}. If it needs longer, raise start_timeout "
                     "in system.yaml. If it needs a host outside the copy, list that under `allow`",

@@ -119,6 +119,13 @@ class AttachedSet final : public PodCluster {
 
   [[nodiscard]] bool has_agents() const override { return has_agents_; }
 
+  [[nodiscard]] std::string why_spared(const WorkloadName& workload,
+                                       ChangeFault::Action action) const override {
+    const auto& spared =
+        action == ChangeFault::Action::kScale ? target_.why_no_scale : target_.why_no_rollout;
+    return action != ChangeFault::Action::kEvict && spared.contains(workload) ? spared.at(workload) : "";
+  }
+
   [[nodiscard]] std::string why_declined(const FaultSpec& spec) override {
     const auto* kill = std::get_if<KillFault>(&spec);
     if (kill == nullptr || kill->deletes_pod || target_.why_no_deletion.empty()) return {};

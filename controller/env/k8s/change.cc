@@ -16,7 +16,7 @@ constexpr Duration kChangeLookAgain = milliseconds(250);
 constexpr Duration kBlockedAfter = seconds(5);
 
 Error declined(const WorkloadName& workload, const std::string& why) {
-  return not_yet(fmt::format("{} {} is left alone, because {}", workload.kind, workload.name, why));
+  return not_yet(left_alone(workload, why));
 }
 
 bool is_up(const Pod& pod) {
@@ -113,6 +113,8 @@ Async<Status> PlannedChange::read_workloads() {
       continue;
     if (!node.was_ready && !deletes_) co_return declined(workload, node.pod + " has never been ready");
     if (workloads_.contains(workload)) continue;
+    if (const std::string why = release_.why_spared(workload, fault_.action); !why.empty())
+      co_return declined(workload, why);
     WorkloadState state;
     const std::string resource = resource_of(workload);
     if (resource.empty() && fault_.action != Action::kEvict)
@@ -146,8 +148,6 @@ Async<Status> PlannedChange::scale() {
   for (const auto& [workload, state] : workloads_) {
     if (state.is_scaled) co_return declined(workload, "another fault has scaled it");
     if (state.replicas == fault_.replicas) co_return declined(workload, "it has that many replicas");
-    if (workload.kind != "Deployment" && !release_.is_copy())
-      co_return declined(workload, "it is not a Deployment");
   }
   for (const auto& entry : workloads_) {
     const std::int64_t from = entry.second.replicas;
@@ -341,6 +341,9 @@ Value::Map PlannedChange::measured() const {
                  {"away_ms", away_.ms()},
                  {"ready_ms", ready_ms_}};
   if (!problem_.empty()) map.emplace("problem", problem_);
+  const auto is_lossless = [](const auto& each) { return each.second.is_lossless; };
+  if (std::ranges::any_of(workloads_, is_lossless) && !all(&WorkloadState::is_lossless))
+    map.emplace("mixed", true);
   if (steps_.ran_hooks) map.emplace("hooks", true);
   if (steps_.ran_hooks) map.emplace("hooks_ms", (steps_.applied.value_or(observed_) - began_).ms());
   if (steps_.hook_failed) map.emplace("hook_failed", true);

@@ -45,6 +45,11 @@ class Release {
   virtual void expect_replacement(NodeId node, bool expected) = 0;
   /// How long a change may make no progress, apart from the grace periods.
   [[nodiscard]] virtual Duration patience() const = 0;
+  /// Empty: the workload may get such a change.
+  [[nodiscard]] virtual std::string why_spared(const WorkloadName& /*workload*/,
+                                               ChangeFault::Action /*action*/) const {
+    return {};
+  }
   /// Whether it is Ordeal's own copy.
   [[nodiscard]] virtual bool is_copy() const { return false; }
   /// Does what `helm upgrade` does, without waiting for the workloads.

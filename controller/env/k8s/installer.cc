@@ -33,6 +33,15 @@ std::string hook_setting(const json::value& object, std::string_view name) {
   return text_at(object, fmt::format("/metadata/annotations/helm.sh~1hook-{}", name));
 }
 
+bool has_failed_container(const json::value& pods) {
+  return std::ranges::any_of(list_at(pods, "/items"), [](const json::value& object) {
+    return std::ranges::any_of(parse_pod(json::serialize(object)).containers, [](const auto& container) {
+      return !container.second.is_sidecar && !container.second.ended_id.empty() &&
+             container.second.exit_code != 0;
+    });
+  });
+}
+
 }  // namespace
 
 std::vector<json::value> objects_at(std::vector<json::value> objects, std::string_view event) {
@@ -173,6 +182,14 @@ Async<Status> Installer::await_job(ApiWaiter& api, std::string name, UpgradeStep
     co_await api.pause(kInstallLookAgain);
     const Result<std::string> job = co_await api.ask("GET", "jobs/" + name);
     done = job.ok() ? check_job(read_json(*job)) : not_yet(job.error().message);
+  }
+  // By default, a Job fails only after it has tried for more than five minutes.
+  if (!done.ok() && done.error().code == ErrorCode::kUnavailable && interrupts() == 0) {
+    const Result<std::string> pods =
+        co_await api.ask("GET", "pods?labelSelector=" + os::percent_encode("job-name=" + name));
+    if (pods.ok() && has_failed_container(read_json(*pods)))
+      done = invalid_argument(
+          fmt::format("the Job {} failed, and has not succeeded within {}", name, to_text(hook_limit_)));
   }
   steps.hook_failed = !done.ok() && done.error().code != ErrorCode::kUnavailable;
   co_return done;

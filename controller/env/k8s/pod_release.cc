@@ -95,6 +95,8 @@ bool PodCluster::note_kubelet_end(const Member& member, const Pod& pod, const st
   const bool by_probe = words.find(" probe") != std::string::npos;
   if (!by_probe && ended.end_reason == "OOMKilled" && !ended.memory_limit.empty())
     return note_memory_end(member, pod, container), true;
+  // A machine that runs out of memory or evicts the pod says nothing about the release.
+  if (!by_probe && (ended.end_reason == "OOMKilled" || pod.failed || pod.disrupted)) return false;
   // The kubelet may have dropped its event, but nobody else stops our supervisor.
   const bool is_supervised = is_copy() && container == member.container;
   if (!by_probe &&

@@ -7,6 +7,7 @@
 #include "controller/env/k8s/pods.h"
 #include "controller/env/k8s/rights.h"
 #include "controller/env/k8s/target_pods.h"
+#include "controller/env/k8s/workloads.h"
 #include "controller/plan/listed_faults.h"
 #include "nemesis/faults/traits.h"
 
@@ -116,15 +117,21 @@ FaultSupport::Kind support_of_deletion(const Target& target) {
 }
 
 void add_changes(const Target& target, FaultSupport& support) {
-  const auto add = [&](const char* kind, const std::string& own_reason, const std::string& detail) {
-    const std::string& why = target.why_no_change.empty() ? own_reason : target.why_no_change;
-    support.kinds[kind] = {why.empty(), why.empty() ? detail : why, {}};
+  const auto add = [&](const char* kind, const std::map<WorkloadName, std::string>& spared,
+                       std::string detail) {
+    const bool spares_all = !spared.empty() && spared.size() == target.workloads.size();
+    if (spares_all) detail.clear();
+    for (const auto& [workload, why] : spared)
+      detail += (detail.empty() ? "" : ". ") + left_alone(workload, why);
+    support.kinds[kind] = {!spares_all && target.why_no_change.empty(),
+                           target.why_no_change.empty() ? detail : target.why_no_change,
+                           {}};
   };
   const std::string loss =
       target.holds_data || target.forgets ? ". Data outside persistent volumes is ERASED" : "";
   add("rollout", target.why_no_rollout,
       "all pods of the workload are REPLACED, and that is not undone" + loss);
-  add("evict", "", "the pod is DELETED as soon as its budget allows" + loss);
+  add("evict", {}, "the pod is DELETED as soon as its budget allows" + loss);
   add("scale", target.why_no_scale, "the replicas are restored at the heal, but pods may be REPLACED" + loss);
   support.kinds["upgrade"].detail = "it works only in a copy, because it could not be undone";
   support.places = Status();
@@ -247,14 +254,16 @@ void heed_changes(Api& api, Target& target) {
     return;
   }
   const auto answer = api.ask({"GET", api.path("horizontalpodautoscalers")});
-  if (!answer.ok()) target.why_no_scale = answer.error().message;
+  for (const WorkloadName& workload : target.workloads) {
+    if (!answer.ok()) target.why_no_scale[workload] = answer.error().message;
+  }
   const json::value scalers = read_json(answer.ok() ? *answer : "");
   for (const json::value& scaler : list_at(scalers, "/items")) {
     const WorkloadName scaled{text_at(scaler, "/spec/scaleTargetRef/kind"),
                               text_at(scaler, "/spec/scaleTargetRef/name")};
     if (std::ranges::count(target.workloads, scaled) > 0)
-      target.why_no_scale = fmt::format("the autoscaler {} sets the replicas of {}",
-                                        text_at(scaler, "/metadata/name"), scaled.name);
+      target.why_no_scale[scaled] =
+          fmt::format("the autoscaler {} sets its replicas", text_at(scaler, "/metadata/name"));
   }
 }
 

@@ -7,6 +7,7 @@
 #include "controller/plan/components.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -33,15 +34,15 @@ struct Target {
   std::string selector;           ///< matches at least the pods and their replacements
   std::vector<std::string> pods;  ///< n1 first
   std::vector<std::string> addresses;
-  std::string container;                     ///< the node's, if --attach names it
-  std::vector<std::string> containers;       ///< the node's in each pod
-  std::vector<Replica> replicas;             ///< each workload is a component
-  std::vector<std::string> more_containers;  ///< that kills and pauses hit too
-  std::string why_no_replacement;            ///< empty: the fault delete-pod is possible
-  std::string why_no_change;                 ///< empty: the fault evict is possible
-  std::string why_no_rollout;                ///< beyond that
-  std::string why_no_scale;                  ///< beyond that
-  std::string why_no_process;                ///< empty: the node is process 1 of its container
+  std::string container;                               ///< the node's, if --attach names it
+  std::vector<std::string> containers;                 ///< the node's in each pod
+  std::vector<Replica> replicas;                       ///< each workload is a component
+  std::vector<std::string> more_containers;            ///< that kills and pauses hit too
+  std::string why_no_replacement;                      ///< empty: the fault delete-pod is possible
+  std::string why_no_change;                           ///< empty: the fault evict is possible
+  std::map<WorkloadName, std::string> why_no_rollout;  ///< beyond that, for those that have a reason
+  std::map<WorkloadName, std::string> why_no_scale;    ///< likewise
+  std::string why_no_process;                          ///< empty: the node is process 1 of its container
   std::string why_no_deletion;          ///< empty: a pod may be replaced to spare it the kubelet's back-off
   bool ordered = false;                 ///< a deleted pod returns only when those before it are ready
   bool holds_data = false;              ///< a pod has a volume that does not follow it to its replacement

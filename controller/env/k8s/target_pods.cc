@@ -33,13 +33,11 @@ Status judge_workload(const WorkloadName& workload, const json::value& object, T
   const auto forbid_update = [&] {
     forbid_replacement(target, target.why_no_change = "they would come back with a pending update");
   };
-  if (workload.kind != "Deployment")
-    target.why_no_scale = fmt::format("{} {} is not a Deployment", workload.kind, workload.name);
+  if (workload.kind != "Deployment") target.why_no_scale[workload] = "it is not a Deployment";
   if (resource_of(workload).empty()) {
-    target.why_no_rollout =
-        fmt::format("{} {} is neither a Deployment nor a StatefulSet", workload.kind, workload.name);
+    target.why_no_rollout[workload] = "it is neither a Deployment nor a StatefulSet";
   } else if (const std::string why = read_workload(object).why_no_rollout; !why.empty()) {
-    target.why_no_rollout = fmt::format("{} {} would not restart, as {}", workload.kind, workload.name, why);
+    target.why_no_rollout[workload] = why;
   }
   if (workload.kind == "Deployment") {
     if (differ("/status/updatedReplicas", "/status/replicas") ||
@@ -56,8 +54,10 @@ Status judge_workload(const WorkloadName& workload, const json::value& object, T
     if (differ("/status/updatedReplicas", "/status/replicas")) forbid_update();
   } else if (workload.kind == "DaemonSet") {
     if (differ("/status/updatedNumberScheduled", "/status/desiredNumberScheduled")) forbid_update();
-  } else if (workload.kind != "ReplicaSet" && !workload.is_custom()) {
-    forbid_replacement(target, fmt::format("{} {} might not replace them", workload.kind, workload.name));
+  } else if (workload.kind != "ReplicaSet") {
+    target.why_no_deletion = fmt::format("{} {} might not replace them", workload.kind, workload.name);
+    // A plan that asks to delete an operator's pod knows that it comes back. A kill has not asked.
+    if (!workload.is_custom()) target.why_no_replacement = target.why_no_deletion;
   }
   return {};
 }
@@ -184,8 +184,8 @@ Result<std::vector<std::string>> pods_of_selector(Api& api, const std::string& s
       // A change would touch pods that nobody has confirmed, or make some that the run does not see.
       if (std::count_if(listed->begin(), listed->end(), is_its) < number_at(*added, "/spec/replicas") ||
           selector.find("-hash") != std::string::npos)
-        target.why_no_rollout = target.why_no_scale =
-            fmt::format("the selector misses present or future pods of {}", owner.name);
+        target.why_no_rollout[owner] = target.why_no_scale[owner] =
+            "the selector misses some of its present or future pods";
     }
   }
   return pods;

@@ -29,6 +29,10 @@ std::string resource_of(const WorkloadName& workload) {
   return fmt::format("{}s/{}", ascii_lower(workload.kind), os::percent_encode(workload.name));
 }
 
+std::string left_alone(const WorkloadName& workload, const std::string& why) {
+  return fmt::format("{} {} is left alone, because {}", workload.kind, workload.name, why);
+}
+
 WorkloadState read_workload(const json::value& object) {
   const auto status = [&](const char* name) { return number_at(object, fmt::format("/status/{}", name)); };
   const bool is_deployment = text_at(object, "/kind") == "Deployment";

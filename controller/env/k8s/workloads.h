@@ -11,6 +11,8 @@ namespace ordeal::env::k8s {
 
 /// "deployments/web". Empty: it is neither a Deployment nor a StatefulSet.
 [[nodiscard]] std::string resource_of(const WorkloadName& workload);
+/// The sentence for a workload that a planned change spares.
+[[nodiscard]] std::string left_alone(const WorkloadName& workload, const std::string& why);
 
 struct WorkloadState {
   std::int64_t replicas = 0;

@@ -119,7 +119,11 @@ Result<Objects> objects_of_chart(const ApplicationSource& source, const std::str
     for (const char c : value) escaped += c == ',' || c == '\\' ? std::string{'\\', c} : std::string{c};
     command.push_back(fmt::format("--set={}={}", key, escaped));
   }
-  return objects_of_tool(command, "Install Helm 3 or later, such as conda-forge's kubernetes-helm");
+  constexpr std::string_view kRemedy = "Install Helm 3 or later, such as conda-forge's kubernetes-helm";
+  Result<Objects> objects = objects_of_tool(command, kRemedy);
+  // Many charts refuse an upgrade if they cannot look up the passwords that they generated.
+  if (objects.ok() || rendering.cluster || std::erase(command, "--is-upgrade") == 0) return objects;
+  return objects_of_tool(command, kRemedy);
 }
 
 Result<Objects> objects_of_path(const std::filesystem::path& path) {

@@ -82,6 +82,27 @@ TEST(PlannedChange, IsNotBlamedForAnErrorOfTheBaseline) {
   EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
 }
 
+TEST(PlannedChange, IsNotBlamedForAnErrorThatAlsoOccursLongAfterIt) {
+  Rollout rollout;
+  rollout.plan.time_limit = seconds(20);
+  rollout.drops_at_ms.push_back(17000);
+  EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
+}
+
+TEST(PlannedChange, IsBlamedForFarMoreErrorsThanTheBaselineHas) {
+  Rollout rollout;
+  rollout.drops_at_ms = {1000};
+  for (std::int64_t ms = 3100; ms < 4000; ms += 20) rollout.drops_at_ms.push_back(ms);
+  EXPECT_THAT(rollout.verdict(), HasSubstr("requests-dropped"));
+}
+
+TEST(PlannedChange, OfSeveralKindsOfWorkloadSaysThatItsRequestsDoNotCount) {
+  Rollout rollout;
+  rollout.measured["lossless"] = false;
+  rollout.measured["mixed"] = true;
+  EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
+}
+
 TEST(PlannedChange, IsNotBlamedForAnotherFault) {
   Rollout rollout;
   rollout.plan.fault_events.push_back(event(milliseconds(3200), milliseconds(500), {"kill", "", "n2"}));
@@ -124,7 +145,8 @@ TEST(PlatformEnd, IsACrashUnlessAFaultHeldTheNodeOrThePlanAcceptsIt) {
                                   .lead = seconds(2)}};
   Plan plan = plan_with(event(seconds(2), seconds(1), {"partition", "isolate-one", "n2"}));
   EXPECT_THAT(platform_verdict(plan, script), HasSubstr("crashed: n2 was ended by its liveness probe"));
-  EXPECT_EQ(platform_verdict(plan_with(event(seconds(2), seconds(1), {"pause", "", "n2"})), script), "");
+  EXPECT_EQ(platform_verdict(plan_with(event(seconds(2), seconds(1), {"pause", "", "n2"})), script),
+            "unchecked container-end");
   plan.expect_restarts = {kLivenessCause};
   EXPECT_EQ(platform_verdict(plan, script), "");
 }

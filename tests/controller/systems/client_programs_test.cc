@@ -86,6 +86,24 @@ TEST_F(ClientProgram, GetsIdAndAddressesAndKeepsRunning) {
   EXPECT_EQ(pid_of(first.line), pid_of(ask().line));
 }
 
+TEST_F(ClientProgram, IsNeverRoutedToTwoAddressesOfOneNode) {
+  run("while read -r line; do " + kId + R"(echo "{\"id\":$id,\"pid\":$$}"; done)");
+  const auto pid_for = [&](const std::string& address) {
+    std::string line;
+    programs_->ask("one", R"({"f":"read"})", [&](const ClientPrograms::Answer& heard) { line = heard.line; },
+                   {"n1", address});
+    wait_until([&] { return !line.empty(); });
+    return line.substr(line.find("pid"));
+  };
+  const std::string first = pid_for("10.0.0.2");
+  const std::string second = pid_for("10.0.0.7");
+  EXPECT_NE(first, second);
+  EXPECT_EQ(pid_for("10.0.0.2"), first);
+  EXPECT_EQ(pid_for("10.0.0.7"), second);
+  programs_->move("n1", "10.0.0.7");
+  EXPECT_NE(pid_for("10.0.0.7"), first);
+}
+
 TEST_F(ClientProgram, ThatDiesLeavesAnUnknownOutcomeAndItsLastWords) {
   run("read -r line; echo 'no such table' >&2; exit 3");
   const ClientPrograms::Answer answer = ask();

@@ -145,9 +145,23 @@ TEST(TargetPods, OnlyPodsThatComeBackAreDeleted) {
   shop.pods.back() = web_pod(
       "db-0", R"({"apiVersion":"example.org/v1","kind":"StatefulSet","name":"db","controller":true})");
   EXPECT_EQ(shop.why_no_deletion(), "") << "its operator replaces it";
+  EXPECT_THAT(shop.find("pods/app=web").value().why_no_deletion, HasSubstr("db might not replace"))
+      << "a kill does not delete it";
   shop.pods.back() =
       web_pod("load", R"({"apiVersion":"batch/v1","kind":"Job","name":"load","controller":true})");
   EXPECT_THAT(shop.why_no_deletion(), HasSubstr("Job load might not replace"));
+}
+
+TEST(TargetPods, AWorkloadThatCannotChangeLeavesTheOthersToIt) {
+  Shop shop;
+  const std::string job =
+      web_pod("load", R"({"apiVersion":"batch/v1","kind":"Job","name":"load","controller":true})");
+  shop.pods.push_back(job);
+  const FaultSupport mixed = support_of(shop.find("pods/app=web").value());
+  EXPECT_TRUE(mixed.check("scale", "").ok());
+  EXPECT_THAT(mixed.kinds.at("rollout").detail, HasSubstr("Job load is left alone"));
+  shop.pods = {job};
+  EXPECT_FALSE(support_of(shop.find("pods/app=web").value()).check("rollout", "").ok());
 }
 
 TEST(TargetPods, OtherEnvironmentsSayWhereAPodCanBeDeleted) {

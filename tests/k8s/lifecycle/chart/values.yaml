@@ -14,4 +14,5 @@ minAvailable: 1         # the number of replicas blocks each drain
 placement: spread       # together: all replicas on one machine
 version: 1
 migration: "true"       # what the hook of an upgrade runs
+migrationRetries: 0
 calls: ""               # "ADDRESS PORT", to which each new pod and the hook connect

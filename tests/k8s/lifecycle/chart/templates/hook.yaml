@@ -4,7 +4,7 @@ metadata:
   generateName: migrate-
   annotations: {helm.sh/hook: pre-upgrade}
 spec:
-  backoffLimit: 0
+  backoffLimit: {{ .Values.migrationRetries }}
   template:
     spec:
       restartPolicy: Never
