@@ -237,9 +237,10 @@ class ChangeJudge {
     // A controller that is stalled learns of a removal even later than the load is meant to.
     constexpr Duration kStallReach = seconds(2);
     current_ = change.id;
+    // One that has hung since long before the change was lost to something else.
     const auto is_judged = [&](const LoadRequest& request) {
-      return request.ended >= change.asked && request.sent <= until &&
-             !meets_other_fault(request.sent, request.ended);
+      return request.sent >= change.asked - seconds(1) && request.ended >= change.asked &&
+             request.sent <= until && !meets_other_fault(request.sent, request.ended);
     };
     const ErrorCounts during = count_errors(is_judged);
     // An earlier fault may still cause them.

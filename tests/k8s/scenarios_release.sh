@@ -10,7 +10,10 @@ changes() {
 rollout='fault: rollout, target: web'
 evict='fault: evict, target: web-1'
 scale='fault: scale, target: web, replicas: 3'
-no_copy() { ! kubectl get namespaces -o name | grep -E '/ordeal-[0-9a-f]{8}$'; }
+no_copy() {
+  local left
+  left=$(kubectl get namespace "$(sed -n 's/^note: the copy is in the namespace //p' said)" --ignore-not-found) && [[ ! $left ]]
+}
 install_release() {
   helm upgrade --install own "$tests/lifecycle/chart" --namespace "$namespace" --wait --no-hooks --reset-values "$@"
   eventually no_pod_stops
@@ -21,7 +24,7 @@ accused() { verdict_is 1 "${@:2}" && says "$1"; }
 verdict_is() {
   for _ in 1 2 3; do
     run "$@" && return
-    says '^vacuous.* stalled'
+    says '^vacuous.* stalled' || return
   done
   false
 }

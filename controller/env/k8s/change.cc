@@ -14,6 +14,7 @@ namespace {
 constexpr Duration kChangeLookAgain = milliseconds(250);
 /// For the controller of the budgets to catch up with the pods.
 constexpr Duration kBlockedAfter = seconds(5);
+constexpr Duration kScaledForMin = seconds(3);
 
 Error declined(const WorkloadName& workload, const std::string& why) {
   return not_yet(left_alone(workload, why));
@@ -156,7 +157,10 @@ Async<Status> PlannedChange::scale() {
     if (!patched.ok()) co_return patched.error();
     has_begun_ = true;
   }
-  co_return co_await await_workloads();
+  const Status settled = co_await await_workloads();
+  // A pod that goes as soon as it is ready has no requests to lose.
+  if (settled.ok()) co_await api_.pause(kScaledForMin);
+  co_return settled;
 }
 
 Async<Nothing> PlannedChange::undo() {

@@ -103,6 +103,13 @@ TEST(PlannedChange, OfSeveralKindsOfWorkloadSaysThatItsRequestsDoNotCount) {
   EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
 }
 
+TEST(PlannedChange, IsNotBlamedForARequestThatHungBeforeIt) {
+  Rollout rollout;
+  rollout.plan.client.operation_timeout = rollout.plan.client.attempt_timeout = seconds(2);
+  rollout.drops_at_ms = {1500};
+  EXPECT_EQ(rollout.verdict(), "");
+}
+
 TEST(PlannedChange, IsNotBlamedForAnotherFault) {
   Rollout rollout;
   rollout.plan.fault_events.push_back(event(milliseconds(3200), milliseconds(500), {"kill", "", "n2"}));
