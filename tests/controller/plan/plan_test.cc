@@ -211,16 +211,17 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(
         Refused{"version: 1\nworkload:\n  keys: 3\n  shpae: 4",
                 "plan.yaml:4: unknown key 'shpae'; allowed: name, keys, "
-                "operations_per_key, concurrency_per_key, values, mix, skew"},
+                "operations_per_key, concurrency_per_key, values, value_size, mix, skew"},
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: partition,\n   "
                 "    shpae: halves}",
                 "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
                 "call, file, follows, peer, begins, unsynced, for, every, rolling, round, race, "
                 "fault, shape, target, "
                 "role, to, reject, files, "
-                "lasting, method, path, names, messages, silent, reply, by, ppm, period, delay, jitter, "
+                "lasting, method, path, names, messages, silent, reply, chart, manifests, values, set, by, "
+                "ppm, period, delay, jitter, "
                 "share, rate, "
-                "sample, calls, bits, bytes, headroom, status. Did "
+                "sample, calls, bits, bytes, headroom, status, replicas. Did "
                 "you mean 'shape'?"},
         Refused{"version: 1\nnodes: 3\nload: {}\nnodes: 5",
                 "plan.yaml:4: duplicate key 'nodes', first used in line 2"},
@@ -344,7 +345,7 @@ INSTANTIATE_TEST_SUITE_P(
     ::testing::Values(
         Refused{"version: 1\nworkload:\n  operations:\n    - {at: 1s, f: read, key: a}",
                 "plan.yaml:3: unknown key 'operations'; allowed: name, keys, operations_per_key, "
-                "concurrency_per_key, values, mix, skew. Did you mean 'operations_per_key'?"},
+                "concurrency_per_key, values, value_size, mix, skew. Did you mean 'operations_per_key'?"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 1s, f: jump, key: a}",
                 "plan.yaml:5: workload.operations[0].f is 'jump'; allowed: read, write, cas"},
         Refused{

@@ -92,7 +92,8 @@ TEST(PlannedChange, IsNotBlamedForAnErrorThatAlsoOccursLongAfterIt) {
 TEST(PlannedChange, IsBlamedForFarMoreErrorsThanTheBaselineHas) {
   Rollout rollout;
   rollout.drops_at_ms = {1000};
-  for (std::int64_t ms = 3100; ms < 4000; ms += 20) rollout.drops_at_ms.push_back(ms);
+  rollout.plan.load.concurrency = 30;
+  for (std::int64_t ms = 3500; ms < 4000; ms += 20) rollout.drops_at_ms.push_back(ms);
   EXPECT_THAT(rollout.verdict(), HasSubstr("requests-dropped"));
 }
 

@@ -146,7 +146,7 @@ TEST(Agents, CallWhatTheProtocolDoesNotKnowUnsupported) {
 
 /// One of each kind.
 std::vector<FaultSpec> every_fault() {
-  static_assert(std::variant_size_v<FaultSpec> == 14, "a new kind of fault belongs in this list");
+  static_assert(std::variant_size_v<FaultSpec> == 15, "a new kind of fault belongs in this list");
   PacketFault late;
   late.links = {{kN1, kN2}};
   late.delay = milliseconds(50);
@@ -166,7 +166,8 @@ std::vector<FaultSpec> every_fault() {
           MemoryFault{{kN2}},
           RequestFault{{kN2}, 30},
           CommandFault{"step-down", {kN2}},
-          RemoteFault{{kN2}, "10.0.0.5"}};
+          RemoteFault{{kN2}, "10.0.0.5"},
+          ChangeFault{ChangeFault::Action::kRollout, {kN2}}};
 }
 
 class EveryFault : public testing::TestWithParam<FaultSpec> {};
