@@ -17,6 +17,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/shards/run_shards.h"
+#include "controller/sim/settings.h"
 #include "controller/store/store.h"
 #include "os/clocks.h"
 
@@ -37,6 +38,7 @@ struct Where {
 
 /// The plan gets as many nodes as run there.
 Result<Where> find_where(RunCommandOptions& options) {
+  const bool is_guessed = options.environment.empty() && options.attach.empty();
   if (options.environment.empty()) options.environment = campaign::usual_environment(options.plan);
   if (options.environment.empty()) options.environment = env::kDefaultPlace;
   const Result<env::Attachment> attachment = options.attach.empty()
@@ -46,8 +48,11 @@ Result<Where> find_where(RunCommandOptions& options) {
   env::Place place = *attachment->place;
   place.may_tidy = !options.dry_run;
   if (place.configure != nullptr) place.configure(place, options.places, attachment->what, /*here=*/false);
-  if (Status fit = check_kubernetes_options(options.places, place, !options.attach.empty()); !fit.ok())
-    return fit.error();
+  if (Status fit = check_kubernetes_options(options.places, place, !options.attach.empty()); !fit.ok()) {
+    // A plan that cannot be read does not lead to its system's environment either.
+    const Result<campaign::MadePlan> made = is_guessed ? campaign::make_plan(options.plan) : fit.error();
+    return made.ok() ? fit.error() : made.error();
+  }
   if (Status fit = check_ssh_options(options.places, place); !fit.ok()) return fit.error();
   if (!place.nodes_of) return Where{place, "", {}};
   const auto nodes = place.nodes_of(attachment->what);
@@ -106,8 +111,9 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
     fmt::print("note: {}\n", text);
   const auto problem = support->find_problem(made.plan);
   if (!problem) return where.check_plan && application == nullptr ? where.check_plan(made.plan) : Status();
-  const char* advice =
-      system_kind(made.plan).can_be_simulated ? "; run the plan with `ordeal sim --plan`" : "";
+  const char* advice = system_kind(made.plan).can_be_simulated && sim::Settings::read(made.plan).ok()
+                           ? "; run the plan with `ordeal sim --plan`"
+                           : "";
   const std::string place = campaign::place_in_plan(run.plan, made, problem->path);
   return invalid_argument(
       fmt::format("{}: {} {}{}", place.empty() ? "plan" : place, problem->path, problem->message, advice));

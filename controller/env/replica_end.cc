@@ -3,9 +3,11 @@
 #include "controller/env/bad_access.h"
 #include "os/files.h"
 #include "os/json.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <csignal>
@@ -129,6 +131,16 @@ std::uint64_t count_memory_kills() {
     if (name == "oom_kill") return count;
   }
   return 0;
+}
+
+std::string restart_loop_text(const std::map<NodeId, std::int64_t>& restarts,
+                              const std::vector<std::string>& names, const std::string& logs) {
+  const auto most = std::ranges::max_element(restarts, {}, [](const auto& node) { return node.second; });
+  if (most == restarts.end() || most->second < 2 || most->first.value() > names.size()) return {};
+  const std::string& name = names[most->first.value() - 1];
+  const std::string log = fmt::format("{}/node-{}.log", logs, name);
+  return fmt::format("\n{} has exited and was restarted {} times. The end of {}:\n{}", name, most->second,
+                     log, os::tail(log));
 }
 
 std::string last_complaint(const std::string& log) {

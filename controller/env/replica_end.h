@@ -6,8 +6,10 @@
 #include "node/supervisor/pid_note.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace ordeal::env {
 
@@ -45,5 +47,10 @@ void kill_replica(const std::string& pid_file);
 
 /// The last line of a log that says what went wrong: a failed check, an error. Empty: none does.
 [[nodiscard]] std::string last_complaint(const std::string& log);
+
+/// For a start that failed: names the node that a restart policy has started again most often, and quotes its
+/// log in the folder `logs`. Empty if none keeps exiting. `names`: of an application's nodes.
+[[nodiscard]] std::string restart_loop_text(const std::map<NodeId, std::int64_t>& restarts,
+                                            const std::vector<std::string>& names, const std::string& logs);
 
 }  // namespace ordeal::env

@@ -125,6 +125,11 @@ class ChangeJudge {
                                          terminal_text(detail_text(measured, "workloads"), 200));
     ++changes_;
     if (outcome != "ended") judge_end(change, outcome, what);
+    if (outcome == "ended" && says(measured, "no_workload")) {
+      const std::string why = "the upgrade changed no workload. Check the names of its values";
+      if (!says(measured, "hooks")) return void(decision_.vacuous.emplace_back("change-unfinished", why));
+      decision_.unchecked.push_back({"change-requests", "the replacement of pods, because " + why});
+    }
     if (const Duration away = milliseconds_in(measured, "away_ms"); away > Duration())
       absences_.push_back(fmt::format("{} left no pod ready for {:.1f}s", what, away.seconds()));
     const bool is_owed = facts_.plan.expect_lossless.value_or(says(measured, "lossless"));

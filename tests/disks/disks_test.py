@@ -186,6 +186,14 @@ class Styles(Disks):
             with self.subTest(style):
                 self.expect(INVALID, run)
 
+    def test_long_values_let_a_loss_tear_a_record(self):
+        plan = "workload: {name: register, value_size: 700, mix: {read: 1, write: 3}}"
+        events = at_call("sync", "power, shape: torn", [0.5 + 2 * i for i in range(8)])
+        for style, code in ("log-strict-tail", INVALID), ("log", VALID):
+            flags = "--set", "server=registers.py", "--set", "style=" + style
+            run = self.expect(code, Run(events, *flags, seconds=18, plan=plan))
+            self.assertRegex(run.words, r"log kept \d+ of 7\d\d appended bytes")
+
     def test_correct_stores_survive_every_fault(self):
         pairs = 3 * [(style, fault) for style in ("log", "rename") for fault in FAULTS]
         runs = side_by_side(*(lambda pair=pair: store(pair[0], FAULTS[pair[1]]) for pair in pairs))

@@ -66,6 +66,12 @@ ended_by_kubelet() {
 }
 
 upgrades() {
+  changes 'fault: scale, target: web, replicas: 0'
+  run 254 "${lifecycle[@]}" --plan plan.yaml
+  says 'replicas is 0'
+  changes 'fault: upgrade, set: {verison: 2}'
+  verdict_is 0 "${lifecycle[@]}" --plan plan.yaml
+  says 'the upgrade changed no workload'
   changes 'fault: upgrade, set: {version: 2}' "$scale" "$evict" 'fault: delete-pod, target: web-2' 'fault: kill, target: web-1'
   verdict_is 0 "${lifecycle[@]}" --plan plan.yaml
   all_verified 5

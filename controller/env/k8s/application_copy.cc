@@ -9,6 +9,7 @@
 #include "controller/env/k8s/pod_cluster.h"
 #include "controller/env/k8s/pod_spec.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/replica_end.h"
 #include "controller/plan/listed_faults.h"
 #include "os/clocks.h"
 #include "os/files.h"
@@ -279,12 +280,13 @@ class ApplicationCopy final : public SupervisedPods {
     return {};
   }
 
-  [[nodiscard]] Status explain_delay(Status status) const {
+  [[nodiscard]] Status explain_delay(Status status) {
     if (status.ok() || status.error().code != ErrorCode::kUnavailable || interrupts() > 0) return status;
     return invalid_argument(
         fmt::format("the application did not start within {}: {}. If it needs longer, raise start_timeout "
-                    "in system.yaml. If it needs a host outside the copy, list that under `allow`",
-                    to_text(patience()), status.error().message));
+                    "in system.yaml. If it needs a host outside the copy, list that under `allow`{}",
+                    to_text(patience()), status.error().message,
+                    restart_loop_text(restarts(), options_.node_names, options_.log_directory)));
   }
 
   Status await_application() {

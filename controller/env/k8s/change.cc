@@ -348,6 +348,7 @@ Value::Map PlannedChange::measured() const {
   const auto is_lossless = [](const auto& each) { return each.second.is_lossless; };
   if (std::ranges::any_of(workloads_, is_lossless) && !all(&WorkloadState::is_lossless))
     map.emplace("mixed", true);
+  if (workloads_.empty()) map.emplace("no_workload", true);
   if (steps_.ran_hooks) map.emplace("hooks", true);
   if (steps_.ran_hooks) map.emplace("hooks_ms", (steps_.applied.value_or(observed_) - began_).ms());
   if (steps_.hook_failed) map.emplace("hook_failed", true);

@@ -136,6 +136,15 @@ TEST(PlannedChange, MustEndUnlessTheClusterHindersIt) {
   }
 }
 
+TEST(PlannedChange, ThatChangesNothingProvesNothing) {
+  Rollout rollout;
+  rollout.drops_at_ms.clear();
+  rollout.measured["no_workload"] = true;
+  EXPECT_EQ(rollout.verdict(), "vacuous change-unfinished");
+  rollout.measured["hooks"] = true;
+  EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
+}
+
 TEST(PlannedChange, KeepsTheLoadGoingUntilItEnds) {
   Script script;
   script.fault_latency = seconds(4);
