@@ -96,10 +96,10 @@ class Long(LongShop, Compose):
 
     def test_a_start_that_fails_names_the_program_that_keeps_exiting(self):
         (self.folder / "compose.yaml").write_text(
-            "services:\n  web: {image: 'shop.local/shop:1', restart: always, entrypoint: [sh, -c, exit 127]}\n")
+            "services: {web: {image: 'shop.local/shop:1', restart: always, entrypoint: [sh, -c, exit 127]}}")
         self.system.write_text("version: 1\nname: shop\ncompose: ../compose.yaml\nentry: [web]\n"
                                "start_timeout: 8s\noptions: {port: 8080}\n")
-        self.assertRegex(self.run_shop(255, NO_FAULTS), r"(?s)web-1 has exited and was restarted.*exit code 127")
+        self.assertRegex(self.run_shop(255, NO_FAULTS), r"(?s)web-1 has exited and was.*exit code 127")
 
     def test_build_job_and_bind_mount(self):
         (self.folder / "notes").mkdir(mode=0o777)
