@@ -25,6 +25,9 @@ namespace ordeal::env::k8s {
 namespace {
 
 constexpr Duration kCopyLookAgain = milliseconds(300);
+constexpr const char* kExecScript =
+    R"(command -v kubectl > /dev/null || { echo kubectl is not installed >&2; exit 1; }; )"
+    R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")";
 
 /// Renders the release that an upgrade installs. `cluster`: as in Rendering.
 using RenderNext =
@@ -89,15 +92,13 @@ class ApplicationCopy final : public SupervisedPods {
   /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
-    std::vector<std::string> words = {
-        "sh",
-        "-c",
-        R"(command -v kubectl > /dev/null || { echo kubectl is not installed >&2; exit 1; }; )"
-        R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")",
-        pod_file(node),
-        "exec",  // A caller may add flags after this word.
-        "--namespace=" + api_.access().name_space,
-        "--container=" + member.container};
+    std::vector<std::string> words = {"sh",
+                                      "-c",
+                                      kExecScript,
+                                      pod_file(node),
+                                      "exec",  // A caller may add flags after this word.
+                                      "--namespace=" + api_.access().name_space,
+                                      "--container=" + member.container};
     std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
     words.emplace_back("--");
     return words;
@@ -353,7 +354,7 @@ class ApplicationCopy final : public SupervisedPods {
 
 }  // namespace
 
-Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings, Access access,
+Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings, const Access& access,
                                                         ClusterOptions options) {
   Access copy = access;
   const std::shared_ptr<const Application> given = options.system.application;

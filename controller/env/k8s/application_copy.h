@@ -13,7 +13,8 @@ namespace ordeal::env::k8s {
 
 /// Returns when the jobs have finished and the pods are ready. Requires: options.system.application, and no
 /// other thread.
-[[nodiscard]] Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings, Access access,
+[[nodiscard]] Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings,
+                                                                      const Access& access,
                                                                       ClusterOptions options);
 
 }  // namespace ordeal::env::k8s

@@ -58,7 +58,7 @@ Async<Status> Release::upgrade(ApiWaiter& /*api*/, NextRelease /*next*/, Upgrade
   co_return Error{ErrorCode::kUnsupported, "only a copy can be upgraded"};
 }
 
-PlannedChange::PlannedChange(Release& release, ApiWaiter& api, FaultSpec spec)
+PlannedChange::PlannedChange(Release& release, ApiWaiter& api, const FaultSpec& spec)
     : release_(release),
       api_(api),
       deletes_(!std::holds_alternative<ChangeFault>(spec)),

@@ -59,7 +59,7 @@ class Release {
 class PlannedChange {
  public:
   /// The references must outlive this. Requires: `spec` is a ChangeFault, or deletes a pod.
-  PlannedChange(Release& release, ApiWaiter& api, FaultSpec spec);
+  PlannedChange(Release& release, ApiWaiter& api, const FaultSpec& spec);
 
   /// Returns when the change has ended, or never will.
   Async<Nothing> carry_out();

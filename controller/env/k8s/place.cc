@@ -253,8 +253,8 @@ void configure_place(Place& place, PlaceSettings& all, const std::string& attach
       return examine_cluster(settings, access, application);
     };
     place.start = [settings, access](ClusterOptions options) {
-      const auto start = options.system.application ? start_application_copy : start_stateful_set;
-      return start(settings, *access, std::move(options));
+      if (options.system.application) return start_application_copy(settings, *access, std::move(options));
+      return start_stateful_set(settings, *access, std::move(options));
     };
     return;
   }
