@@ -9,6 +9,9 @@
 
 #include <fnmatch.h>
 
+#include <algorithm>
+#include <filesystem>
+
 namespace ordeal::commands {
 namespace {
 
