@@ -109,8 +109,12 @@ TEST(ClusterTest, NodeThatWasAwayIsBroughtUpBySnapshot) {
     const std::string key = "k" + std::to_string(i);
     ASSERT_TRUE(eventually([&] { return cluster.put(leader, key, "v").status == 200; }));
   }
+  // A leader that has begun a snapshot for the dead node keeps its log for up to 400 entries.
+  ASSERT_TRUE(eventually([&] {
+    return cluster.put(leader, "more", "v").status == 200 &&
+           number_at(cluster.status(leader).body, {"first_index"}) > 100;
+  }));
   const std::int64_t commit = number_at(cluster.status(leader).body, {"commit"});
-  EXPECT_GT(number_at(cluster.status(leader).body, {"first_index"}), 100);
   cluster.start(away);
   EXPECT_TRUE(cluster.program(away).wait_for_text("snapshot-installed", std::chrono::seconds(30)));
   EXPECT_TRUE(eventually([&] { return number_at(cluster.status(away).body, {"applied"}) >= commit; }));
