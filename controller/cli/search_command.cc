@@ -32,6 +32,7 @@ struct SearchFlags {
   campaign::PlanOptions plan;
   search::Options options;
   std::string environment;
+  std::vector<std::string> without;
   env::PlaceSettings places;
   ParallelOptions parallel;
   double seconds = 3600;
@@ -56,12 +57,14 @@ Result<search::Outcome> search_here(const SearchFlags& flags, search::Setting se
   const Duration length = flags.options.length;
   search::Hooks hooks;
   hooks.note = [&](const std::string& text) { line.note(printable(text)); };
-  hooks.progress = [&](const search::Summary& summary, Duration elapsed, std::size_t running) {
+  hooks.progress = [&](const search::Summary& summary, Duration elapsed, std::size_t running,
+                       std::uint64_t faults) {
     if (shard != nullptr && flags.until) shard->show(summary.runs, summary.runs + running, summary.problems);
     if (!line.is_due()) return;
     const auto left = static_cast<std::int64_t>((length - elapsed).seconds() / 60) + 1;
-    line.show(fmt::format("{}, {}  {}", elapsed < length ? fmt::format("{} min left", left) : "ending",
-                          plural(running, "job"), summary.text()));
+    line.show(fmt::format("{}, {}, {}  {}", elapsed < length ? fmt::format("{} min left", left) : "ending",
+                          plural(running, "job"), plural(faults, "fault"),
+                          summary.runs == 0 ? "" : summary.text()));
   };
   if (flags.until) {
     hooks.recorded = [&](const search::Record& record) {
@@ -124,6 +127,12 @@ int search_command(SearchFlags flags) {
   options.shard = flags.shard ? flags.shard->index - 1 : 0;
   options.shards = flags.shard ? flags.shard->count : 1;
   options.seed = flags.plan.seed;
+  for (const search::Method method : {search::Method::kAimed, search::Method::kSequence,
+                                      search::Method::kFailover, search::Method::kDense}) {
+    if (std::ranges::count(flags.without, search::to_text(method)) > 0) options.without.insert(method);
+  }
+  if (options.without.size() == 4)
+    return refuse(invalid_argument("--without names every method. Leave one out"));
   if (flags.parallel.pods > 0) return search_in_pods(flags, *setting);
   if (Status reached = place->check_reach ? place->check_reach() : Status(); !reached.ok())
     return refuse(reached.error());
@@ -173,9 +182,13 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
              "Start N nodes. Default: 5, or the system's own number.");
   add_number(command, "--concurrency", {0, UINT32_MAX}, plan.concurrency,
              "Run N clients. Default: at most two for each node, and six in some runs.");
-  add_number(command, "--rate", {0, UINT32_MAX}, plan.rate, "Send N operations per second. Default: 200.");
+  add_number(command, "--rate", {0, UINT32_MAX}, plan.rate,
+             "Send N operations per second. Default: 150, and 50 in some runs.");
   add_value(command, "--plant", "ID", plan.plants,
             "Switch on a planted bug of a built-in protocol. May be repeated.");
+  add_value(command, "--without", "METHOD", flags->without,
+            "Leave out a method: aimed, sequence, failover or dense. May be repeated.")
+      ->check(one_of({"aimed", "sequence", "failover", "dense"}));
   add_number(command, "--seed", {0}, plan.seed, "Seed the search's random choices. Default: a random seed.");
   add_value(command, "--env", "ENV", flags->environment,
             "Run the nodes in local, docker or k8s. Default: local, or the one that can start the system's "

@@ -41,7 +41,8 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       share_(part_, baseline_, recorder, rng.split("shares")),
       disk_restarts_(part_, faults, recorder),
       quiescence_(part_),
-      backlog_(plan, recorder) {
+      backlog_(plan, recorder),
+      round_reads_(part_, rng.split("round-reads")) {
   if (uses_commands(plan))
     commands_ = (counts_marks(plan) ? make_mark_counts : make_test_runs)(part_, pool, recorder);
 }
@@ -86,6 +87,7 @@ void Examiner::recorded(const Op& event) {
   damage_reads_.recorded(event);
   disk_restarts_.recorded(event);
   backlog_.recorded(event);
+  round_reads_.recorded(event);
   if (commands_) commands_->recorded(event);
 }
 
@@ -113,6 +115,7 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
       disk_restarts_.replied(reply, now);
     }
     quiescence_.replied(reply);
+    round_reads_.replied(reply);
     // The probe's key may be served while those of the load are not.
     const bool is_like_load = request.purpose == Purpose::kProbe
                                   ? has_own_workload(plan_) || nodes_.stands_apart(request.node)
@@ -191,6 +194,7 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   recovery_.follow_faults(!no_fault, now.monotonic, output);
   recovery_.run_due(now, output);
   visits_.send_due(now, output);
+  round_reads_.send_due(now, output);
   for (const NodeId node : nodes_.entries()) {
     // Its excuse ends with its first answer, for which the load may never ask.
     if (!no_fault || !nodes_.at(node).has_stopped() || now.monotonic < ask_again_[node]) continue;

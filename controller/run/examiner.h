@@ -11,6 +11,7 @@
 #include "controller/run/quiescence.h"
 #include "controller/run/read_back.h"
 #include "controller/run/recovery.h"
+#include "controller/run/round_reads.h"
 #include "controller/run/served_share.h"
 #include "controller/run/visits.h"
 
@@ -33,6 +34,7 @@ class Examiner {
   [[nodiscard]] EntryNodes& nodes() { return nodes_; }
   [[nodiscard]] HealthWatch& health() { return health_; }
   [[nodiscard]] Baseline& baseline() { return baseline_; }
+  [[nodiscard]] RoundReads& round_reads() { return round_reads_; }
 
   // What happens in the run.
   void load_invoked(const Op& invoke, MonotonicTime now);
@@ -133,6 +135,7 @@ class Examiner {
   DiskRestarts disk_restarts_;
   Quiescence quiescence_;
   Backlog backlog_;
+  RoundReads round_reads_;
   std::unique_ptr<CommandWatch> commands_;  ///< null: the system has no `commands`
 
   Stage stage_ = Stage::kStarting;

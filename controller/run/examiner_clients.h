@@ -21,7 +21,7 @@ class ExaminerClients {
     kDrawn,   ///< an operation like those of the load
     kFinal,   ///< a final read
     kDamage,  ///< a read through a damaged node, of which the workload knows nothing
-    kUnread,  ///< the same, of a set at the end of a round
+    kUnread,  ///< the same, at the end of a round
   };
   struct Request {
     Op op;  ///< f, key, value and extra

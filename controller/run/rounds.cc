@@ -15,7 +15,7 @@ constexpr Duration kRoundGap = milliseconds(200);
 
 }  // namespace
 
-Rounds::Rounds(const Plan& plan, FaultRunner& faults, const Examiner& examiner, Tally& tally,
+Rounds::Rounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally,
                const Recorder& recorder)
     : plan_(plan),
       count_(count_rounds(plan)),
@@ -59,6 +59,7 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
     case Stage::kRecovery:
       if (tally_.total().ok > ok_before_ && examiner_.serves_as_before()) {
         spans_.back().recovered = recorder_.since_start(now);
+        examiner_.round_reads().begin(now);
         enter(Stage::kGap, now);
         return true;
       }
@@ -68,7 +69,10 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
                                          (spans_.size() - 1) % count_ + 1));
       return false;
     case Stage::kGap:
-      return now < stage_began_ + kRoundGap || begin_next(now);
+      if (now < stage_began_ + kRoundGap || !examiner_.round_reads().is_over()) return true;
+      if (!examiner_.round_reads().saw_wrong_set()) return begin_next(now);
+      output.notes.push_back("a set was wrong, so the load ends");
+      return false;
   }
   return false;
 }

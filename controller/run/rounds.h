@@ -17,8 +17,7 @@ namespace ordeal {
 class Rounds {
  public:
   /// The references are the run's and must outlive this.
-  Rounds(const Plan& plan, FaultRunner& faults, const Examiner& examiner, Tally& tally,
-         const Recorder& recorder);
+  Rounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally, const Recorder& recorder);
 
   [[nodiscard]] bool empty() const { return count_ == 0; }
   /// To be asked at each step of the load. False: the load is to end.
@@ -37,7 +36,7 @@ class Rounds {
   const Plan& plan_;
   const std::uint32_t count_;  ///< without the repetitions
   FaultRunner& faults_;
-  const Examiner& examiner_;
+  Examiner& examiner_;
   Tally& tally_;
   const Recorder& recorder_;
   Stage stage_ = Stage::kLeadIn;

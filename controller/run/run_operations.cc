@@ -220,7 +220,8 @@ void RunLoop::State::record(Op&& op) {
   const std::vector<Value> retired = workload->take_retired();
   if (!live) return;
   live->take(output->history.back());
-  for (const Value& key : retired) live->retire(key);  // Not before: the key's last invocation is this one.
+  // Not before: the key's last invocation is this one. The end of a round reads old keys again.
+  for (const Value& key : rounds.empty() ? retired : std::vector<Value>()) live->retire(key);
   if (!live->violation()) return;
   violation = live->violation();
   live.reset();

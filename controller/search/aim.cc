@@ -40,8 +40,8 @@ constexpr std::array<std::array<double, 6>, kActions.size()> kReluctance = {{
     {2.2, 1.0, 1.6, 2.5, kNever, kNever},           // slow call
     {2.5, 2.2, 2.5, kNever, 0.5, 0.6},              // pause
     {2.2, 2.2, 2.2, kNever, 0.7, 0.4},              // isolation
-    {kNever, 3.0, 3.0, kNever, 2.5, 1.5},           // clock forward
-    {kNever, 3.0, 3.0, kNever, 2.5, 1.5},           // clock back
+    {kNever, 1.5, 1.5, kNever, 2.0, 1.5},           // clock forward
+    {kNever, 1.0, 1.0, kNever, 2.0, 1.5},           // clock back
 }};
 
 Moment moment_of(const FilePoint& call) {

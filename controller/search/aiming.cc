@@ -42,9 +42,11 @@ Aimer::Aimer(const Catalogue& catalogue, const Experience& experience, const Job
       rng_(rng) {
   std::map<std::string, double> of_call;
   std::map<std::pair<std::string, Action>, double> of_like;
+  std::map<Action, double> of_action;
   for (const auto& [point, entry] : catalogue.entries()) {
     for (const auto& [kind, tries] : entry.tries) {
       of_call[call_of(point)] += tries.hits();
+      of_action[kind.first] += tries.hits();
       of_like[{likeness_of(point), kind.first}] += tries.hits() + 3.0 * tries.failed;
     }
   }
@@ -54,7 +56,8 @@ Aimer::Aimer(const Catalogue& catalogue, const Experience& experience, const Job
   }
   for (Candidate& candidate : candidates_) {
     const double weight = candidate.is_common ? 0.1 : 0.4;
-    candidate.cost += weight * std::sqrt(of_like[{likeness_of(candidate.aim.point), candidate.aim.action}]);
+    candidate.cost += weight * std::sqrt(of_like[{likeness_of(candidate.aim.point), candidate.aim.action}]) +
+                      0.15 * std::sqrt(of_action[candidate.aim.action]);
   }
   std::ranges::stable_sort(candidates_, {}, &Candidate::cost);
 }

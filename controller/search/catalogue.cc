@@ -38,7 +38,7 @@ bool is_incidental(Phase phase) {
 
 }  // namespace
 
-std::set<std::size_t> Catalogue::add_last(const std::deque<Record>& records) {
+void Catalogue::add_last(const std::deque<Record>& records) {
   bool has_grown = false;
   for (bool grows = true; std::exchange(grows, false);) {
     for (const Sighting& sighting : records.back().sightings)
@@ -56,18 +56,17 @@ std::set<std::size_t> Catalogue::add_last(const std::deque<Record>& records) {
     for (std::size_t i = 0; i + 1 < records.size(); ++i) fresh.add(records[i]);
     *this = std::move(fresh);
   }
-  return add(records.back());
+  add(records.back());
 }
 
-std::set<std::size_t> Catalogue::add(const Record& record) {
+void Catalogue::add(const Record& record) {
   took_ = took_ + record.took;
-  std::set<std::size_t> novel;
-  if (!record.job.explores) return novel;
+  if (!record.job.explores) return;
   nodes_ = record.job.base.nodes;
   std::set<Watch> watches = {Watch::kAlways};
   for (const Sighting& sighting : record.sightings) {
     watches.insert(watch_of(sighting.point.call));
-    if (add_sighting(record, sighting) && sighting.after > 0) novel.insert(sighting.played);
+    add_sighting(record, sighting);
   }
   Duration steady = record.played.empty() ? record.load : record.played.front().began;
   for (const Played& played : record.played) {
@@ -78,8 +77,9 @@ std::set<std::size_t> Catalogue::add(const Record& record) {
     for (const std::size_t place : aimed_events(record.trial_of(played).events))
       add_try(record, played, place);
   }
-  for (const Watch watch : watches) steady_[watch] += steady;
-  return novel;
+  const double rate = std::max(record.job.base.load.rate, 1U);
+  rate_ = std::max(rate_, rate);
+  for (const Watch watch : watches) steady_[watch] += steady.seconds() * rate;
 }
 
 Point Catalogue::key_of(Point point) const {
@@ -96,13 +96,13 @@ Point Catalogue::key_of(Point point) const {
   return std::distance(first, last) < (is_send ? kSendsMax : kFollowsMax) ? point : any;
 }
 
-bool Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
+void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   const auto [found, is_new] = entries_.try_emplace(key_of(sighting.point));
   Entry& entry = found->second;
   if (is_new) entry.found_after = took_;
   entry.calls += sighting.calls;
   entry.settings.insert(record.job.settings());
-  if (sighting.after > kEventsInWayMax) return is_new;
+  if (sighting.after > kEventsInWayMax) return;
   Events events =
       sighting.after == 0 ? Events() : scene_of(record, record.played[sighting.played], sighting.after);
   const Phase phase = phase_of(events, sighting.at_that_node);
@@ -112,11 +112,11 @@ bool Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
     std::size_t others = 0;
     bool is_shortest = true;
     for (const auto& [name, way] : entry.ways) {
-      if (phase == Phase::kSecondFault && way.phase != phase && way.reached > 1) return is_new;
+      if (phase == Phase::kSecondFault && way.phase != phase && way.reached > 1) return;
       others += way.phase == phase ? 1 : 0;
       is_shortest = is_shortest && (way.phase != phase || way.events.size() > events.size());
     }
-    if (others >= (is_incidental(phase) ? 2 : 1) * kWaysPerPhaseMax && !is_shortest) return is_new;
+    if (others >= (is_incidental(phase) ? 2 : 1) * kWaysPerPhaseMax && !is_shortest) return;
   }
   Way& way =
       entry.ways.try_emplace(key, Way{std::move(events), phase, at_that_node, watch_of(sighting.point.call)})
@@ -124,7 +124,6 @@ bool Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   way.delay = std::max(way.delay, sighting.delay);
   way.calls += sighting.calls;
   ++way.reached;
-  return is_new;
 }
 
 void Catalogue::add_try(const Record& record, const Played& played, std::size_t place) {
@@ -159,8 +158,7 @@ void Catalogue::add_try(const Record& record, const Played& played, std::size_t 
 double Catalogue::seconds_between(const Way& way) const {
   ORDEAL_CHECK(way.events.empty());
   // Nodes tend to do the same at the same time, so they count as one.
-  return steady_.at(way.watch).seconds() * nodes_ /
-         static_cast<double>(std::max<std::uint64_t>(way.calls, 1));
+  return steady_.at(way.watch) / rate_ * nodes_ / static_cast<double>(std::max<std::uint64_t>(way.calls, 1));
 }
 
 double Catalogue::chance(const Way& way, Duration window) const {

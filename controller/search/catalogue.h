@@ -46,9 +46,8 @@ class Catalogue {
     std::map<std::pair<Action, Phase>, Tries> tries;
   };
 
-  /// Takes in the last of the records, which are in the order in which the runs ended. Returns the places in
-  /// its `played` that have shown a new point.
-  std::set<std::size_t> add_last(const std::deque<Record>& records);
+  /// Takes in the last of the records, which are in the order in which the runs ended.
+  void add_last(const std::deque<Record>& records);
 
   [[nodiscard]] const std::map<Point, Entry>& entries() const { return entries_; }
   [[nodiscard]] const NameMask& mask() const { return mask_; }
@@ -66,16 +65,16 @@ class Catalogue {
   [[nodiscard]] bool are_alike(const Point& one, const Point& other) const;
 
  private:
-  std::set<std::size_t> add(const Record& record);
-  /// True: the point is new.
-  bool add_sighting(const Record& record, const Sighting& sighting);
+  void add(const Record& record);
+  void add_sighting(const Record& record, const Sighting& sighting);
   void add_try(const Record& record, const Played& played, std::size_t place);
 
   NameMask mask_;
   std::map<Point, Entry> entries_;
   /// The next two count only the runs that could have seen such a point.
   std::map<std::pair<Watch, std::string>, std::uint32_t> plays_;  ///< by the signature of the faults
-  std::map<Watch, Duration> steady_;  ///< the time before the first fault of a trial
+  std::map<Watch, double> steady_;  ///< the operations before the first fault of a trial
+  double rate_ = 1;                 ///< the highest of any run
   Duration took_;
   std::uint32_t nodes_ = 1;
 };

@@ -1,6 +1,9 @@
 #include "controller/search/edits.h"
 
+#include "controller/search/fault_roles.h"
+
 #include <algorithm>
+#include <span>
 
 namespace ordeal::search {
 namespace {
@@ -16,6 +19,22 @@ void inherit_target(const FaultEvent& from, const Roles& roles, FaultRequest& re
   request.target = node == "leader" || node == "follower" || node == kThatNode ? node : "one";
 }
 
+/// The next event that says `that-node` gets the node that this one would have chosen.
+void hand_target_on(Events& events, std::size_t place, const Roles& roles) {
+  const FaultEvent& gone = events[place];
+  for (FaultEvent& later : std::span(events).subspan(place + 1)) {
+    if (later.trigger && later.trigger->node == kThatNode) {
+      FaultRequest chooser;
+      inherit_target(gone, roles, chooser);
+      later.trigger->node = chooser.target == "one" || !has_one_node(chooser) ? "" : chooser.target;
+      return;
+    }
+    if (!later.trigger && later.request.target == kThatNode)
+      return inherit_target(gone, roles, later.request);
+    if (has_one_node(later.request)) return;
+  }
+}
+
 bool is_anchored(const FaultEvent& event) {
   return event.trigger && event.trigger->point.follows == kFollowsItself;
 }
@@ -24,9 +43,7 @@ bool is_anchored(const FaultEvent& event) {
 
 Events without(Events events, std::size_t begin, std::size_t end, const Roles& roles) {
   for (std::size_t i = begin; i < end && i + 1 < events.size(); ++i) {
-    FaultEvent& next = events[i + 1];
-    if (!next.trigger && next.request.target == kThatNode) inherit_target(events[i], roles, next.request);
-    if (next.trigger && next.trigger->node == kThatNode && begin == 0) next.trigger->node.clear();
+    if (has_one_node(events[i].request) || i == 0) hand_target_on(events, i, roles);
     // The later events of its round came as soon as it had fired.
     const FaultEvent& gone = events[i];
     const Duration wait =

@@ -1,6 +1,5 @@
 #include "controller/search/experience.h"
 
-#include "controller/search/edits.h"
 #include "controller/search/fault_roles.h"
 
 #include <fmt/format.h>
@@ -10,7 +9,6 @@
 namespace ordeal::search {
 namespace {
 
-constexpr std::size_t kCorpusEventsMax = 3;
 constexpr Duration kPatienceMax = seconds(180);
 
 /// Each with its weight.
@@ -62,10 +60,9 @@ double Coverage::worth(const Events& events, const std::string& workload) const 
   return sum;
 }
 
-void Experience::add(const Record& record, const std::set<std::size_t>& new_points) {
+void Experience::add(const Record& record) {
   has_leader_ = has_leader_ || record.had_leader;
   usual_.insert(record.shapes.begin(), record.shapes.end());
-  for (const OddLine& line : record.odd_lines) odd_.insert(line.shape);
   for (const auto& [from, all] : record.dependencies) {
     for (const std::string& to : all) dependencies_.emplace(from, to);
   }
@@ -81,11 +78,10 @@ void Experience::add(const Record& record, const std::set<std::size_t>& new_poin
   for (const Trial& trial : record.job.trials) {
     if (trial.method == Method::kScene) scenes_[record.job.settings() + trial.scene] += 0.3;
   }
-  for (std::size_t i = 0; i < record.played.size(); ++i)
-    add_played(record, record.played[i], record.played[i].is_novel || new_points.contains(i));
+  for (const Played& played : record.played) add_played(record, played);
 }
 
-void Experience::add_played(const Record& record, const Played& played, bool is_novel) {
+void Experience::add_played(const Record& record, const Played& played) {
   const Trial& trial = record.trial_of(played);
   const std::string& workload = record.job.base.workload.name;
   const Events events = record.events_of(played);
@@ -103,16 +99,10 @@ void Experience::add_played(const Record& record, const Played& played, bool is_
     if (!record.is_migrated) insert_sorted(recoveries_, played.recovery);
     for (const std::string& signature : std::set{signature_of(events), signature_of(events, false)})
       ++passes_[workload + signature];
-    if (is_novel && !events.empty() && events.size() <= kCorpusEventsMax)
-      corpus_.push_back(without_anchors(events, record.roles, false));
   }
   Effort& effort = efforts_.at(static_cast<std::size_t>(trial.method));
-  const Duration length = played.ended - played.began;
-  const double kept = std::exp(-length.seconds() / 300);
   ++effort.trials;
-  effort.time = effort.time + length;
-  effort.finds = effort.finds * kept + (is_novel ? 1 : 0);
-  effort.recent = effort.recent * kept + length.seconds();
+  effort.time += played.ended - played.began;
 }
 
 Timing Experience::timing() const {
@@ -122,11 +112,11 @@ Timing Experience::timing() const {
   // Without elections, a fault only has to outlast the timeouts of requests.
   const Duration pace =
       std::clamp(median(restarts_, seconds(2)), milliseconds(700), seconds(has_leader_ ? 12 : 3));
-  return {pace, median(recoveries_, pace) + milliseconds(700)};
+  return {pace, median(recoveries_, pace) + milliseconds(400)};
 }
 
 Duration Experience::patience() const {
-  if (restarts_.empty() && recoveries_.size() < 5) return seconds(45);
+  if (restarts_.empty() && recoveries_.size() < 5) return seconds(30);
   const Duration slowest = std::max(restarts_.empty() ? Duration() : restarts_.back(),
                                     recoveries_.empty() ? Duration() : recoveries_.back());
   return std::min(seconds(std::llround(4 * slowest.seconds())), kPatienceMax);

@@ -1,6 +1,6 @@
 #pragma once
 // What the runs so far have shown besides points and failures: how fast the system is, which faults were
-// tried together, what passing runs log, and which methods find something new. Pure.
+// tried together, what passing runs log, and how much time each method has had. Pure.
 
 #include "common/prng.h"
 #include "controller/search/record.h"
@@ -20,7 +20,7 @@ struct Timing {
 
   /// Long enough for the other nodes to notice.
   [[nodiscard]] Duration draw_absence(Rng& rng) const {
-    return rounded(0.3 + pace.seconds() * (1 + rng.unit()));
+    return rounded(pace.seconds() * (0.8 + 0.8 * rng.unit()));
   }
 };
 
@@ -40,12 +40,9 @@ class Experience {
   struct Effort {
     Duration time;
     std::uint64_t trials = 0;
-    double finds = 0;   ///< trials that showed something new; older ones count less
-    double recent = 0;  ///< the seconds of its trials, which count less in the same way
   };
 
-  /// `new_points`: the places in its `played` that have shown one.
-  void add(const Record& record, const std::set<std::size_t>& new_points);
+  void add(const Record& record);
 
   [[nodiscard]] Timing timing() const;
   /// How long a run waits for the cluster to recover, so that a slow system is not accused.
@@ -62,18 +59,15 @@ class Experience {
   [[nodiscard]] bool mostly_exits(const FaultRequest& request) const;
   /// Such faults have often passed, so no run needs to show that.
   [[nodiscard]] bool is_harmless(const Events& events, const std::string& workload) const;
-  /// A passing run had a log line or an error of this shape.
+  /// A passing run had a log line of this shape.
   [[nodiscard]] bool is_usual(std::uint64_t shape) const { return usual_.contains(shape); }
-  [[nodiscard]] bool was_seen(std::uint64_t shape) const { return is_usual(shape) || odd_.contains(shape); }
   [[nodiscard]] const Coverage& coverage() const { return coverage_; }
-  /// The faults of the trials that showed something new, the latest last.
-  [[nodiscard]] const std::vector<Events>& corpus() const { return corpus_; }
   [[nodiscard]] const Effort& effort(Method method) const {
     return efforts_.at(static_cast<std::size_t>(method));
   }
 
  private:
-  void add_played(const Record& record, const Played& played, bool is_novel);
+  void add_played(const Record& record, const Played& played);
 
   std::vector<Duration> restarts_;    ///< sorted, as are the next two
   std::vector<Duration> recoveries_;  ///< of the trials that passed
@@ -85,9 +79,7 @@ class Experience {
   std::map<std::string, std::uint32_t> passes_;                             ///< by workload and signature
   std::map<std::string, int> exits_;  ///< by label: how many more times a node exited than not
   std::set<std::uint64_t> usual_;
-  std::set<std::uint64_t> odd_;  ///< the shapes of failed runs
   Coverage coverage_;
-  std::vector<Events> corpus_;
   std::array<Effort, 7> efforts_ = {};
 };
 

@@ -102,6 +102,11 @@ Part part_of(const FaultRequest& request) {
   return effect == FaultEffect::kPauses || fault.cuts_links ? Part::kSilence : Part::kCondition;
 }
 
+bool has_one_node(const FaultRequest& request) {
+  return request.target == "leader" || request.target == "follower" || request.target == "one" ||
+         request.target == kThatNode;
+}
+
 double weight_of(const FaultRequest& request) {
   return role_of(request).weight;
 }

@@ -16,6 +16,7 @@ enum class Part : std::uint8_t {
 };
 [[nodiscard]] Part part_of(const FaultRequest& request);
 
+[[nodiscard]] bool has_one_node(const FaultRequest& request);
 /// How often it is picked. Most published bugs needed only the faults with 1 or more.
 [[nodiscard]] double weight_of(const FaultRequest& request);
 /// Its probe would measure another such fault too.

@@ -54,12 +54,12 @@ Status Ledger::import(std::vector<Record> records, const Folder* from) {
 }
 
 Status Ledger::publish() {
-  summary_ = summarise(planner_);
+  const std::uint64_t known_before = std::exchange(summary_, summarise(planner_)).problems;
   const std::vector<Problem>& problems = planner_.problems();
   for (std::size_t i = 0; i < problems.size(); ++i) {
-    // Until then, its sentence changes with each run.
+    // It is told when it is first seen, and again when its sentence is final.
     const Route& route = problems[i].main();
-    if (!route.shrunk.next && told_.insert(route.sentence()).second)
+    if ((i >= known_before || !route.shrunk.next) && told_.insert(route.sentence()).second)
       note_(fmt::format("problem {}: {}", i + 1, route.sentence()));
   }
   folder_.prune(planner_.records(), problems, bytes_max_);

@@ -12,7 +12,7 @@ namespace {
 constexpr double kBusyWanted = 0.9;
 constexpr std::uint32_t kJobsPerCoreMax = 4;
 constexpr std::uint64_t kBytesPerJob = std::uint64_t{2} << 30U;
-constexpr Duration kMeasurement = seconds(8);
+constexpr Duration kMeasurement = seconds(4);
 
 }  // namespace
 

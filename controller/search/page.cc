@@ -74,6 +74,21 @@ std::string problem_html(const Planner& planner, const Folder& folder, std::size
   return html;
 }
 
+std::string problem_table(const Planner& planner) {
+  std::string rows;
+  for (std::size_t i = 0; i < planner.problems().size(); ++i) {
+    const Route& route = planner.problems()[i].main();
+    rows += fmt::format(
+        R"(<tr><td><a href="#problem-{0}">{0}</a></td><td>{1}</td><td>{2}{3}</td><td>{4}</td></tr>)", i + 1,
+        escape_html(route.sentence()), route.known ? "known, " : "", route.repeat_text(),
+        planner.problems()[i].routes.size());
+  }
+  if (rows.empty()) return "";
+  return R"(<div class="scroll"><table><thead><tr><th>Problem</th><th>What happens</th><th>Status</th>)"
+         "<th>Plans</th></tr></thead><tbody>" +
+         rows + "</tbody></table></div>";
+}
+
 std::string stops_html(const Planner& planner) {
   std::map<std::pair<std::string, std::string>, std::pair<std::uint64_t, const Symptom*>> stops;
   for (const Record& record : planner.records()) {
@@ -138,12 +153,16 @@ std::string methods_html(const Planner& planner) {
       html += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td></tr>", to_text(static_cast<Method>(method)),
                           effort.trials, time_words(effort.time));
   }
-  return html + "</tbody></table>";
+  const Summary summary = summarise(planner);
+  return html + fmt::format(
+                    "<tr><td>shrinking and confirming</td><td></td><td>{}</td></tr>"
+                    "<tr><td>starts, final reads and outages</td><td></td><td>{}</td></tr></tbody></table>",
+                    time_words(summary.of_shrinking),
+                    time_words(summary.of_runs - summary.of_shrinking - summary.of_trials));
 }
 
 std::string curve_html(const Planner& planner) {
-  Duration total = milliseconds(1);
-  for (const Record& record : planner.records()) total = total + record.took;
+  const Duration total = summarise(planner).of_runs + milliseconds(1);
   std::map<std::string, Duration> found;
   for (const auto& [point, entry] : planner.catalogue().entries()) {
     Duration& first = found.try_emplace(point.name(), entry.found_after).first->second;
@@ -153,16 +172,19 @@ std::string curve_html(const Planner& planner) {
   times.reserve(found.size());
   for (const auto& [name, first] : found) times.push_back(first);
   std::ranges::sort(times);
-  std::string path = "M0 100";
+  std::string path = "M40 110";
   for (std::size_t i = 0; i < times.size(); ++i) {
-    path += fmt::format("H{:.1f}V{:.1f}", 600 * times[i].seconds() / total.seconds(),
-                        100 - 98 * static_cast<double>(i + 1) / static_cast<double>(times.size()));
+    path += fmt::format("H{:.1f}V{:.1f}", 40 + 550 * times[i].seconds() / total.seconds(),
+                        110 - 100 * static_cast<double>(i + 1) / static_cast<double>(times.size()));
   }
-  const std::string curve = svg::path(path + "H600", {.fill = "none", .stroke = "currentColor"});
-  return fmt::format(R"({}<p class="caption">The known points grew to {} )"
-                     "during {} of runs. If the line still rises at its end, search longer.</p>",
-                     svg::picture(600, 101, "Points over time", curve, {}, /*scales=*/true), times.size(),
-                     time_words(total));
+  const svg::Look label{.fill = "currentColor", .more = R"(font-size="10" text-anchor="end")"};
+  const std::string chart =
+      svg::path(path + "H590", {.fill = "none", .stroke = "currentColor"}) +
+      svg::path("M40 5V110H595", {.fill = "none", .stroke = "gray"}) + svg::text(35, 122, "0", label) +
+      svg::text(35, 14, std::to_string(times.size()), label) + svg::text(35, 60, "points", label) +
+      svg::text(590, 122, time_words(total) + " of runs", label);
+  return svg::picture(600, 126, "Points over time", chart, {}, /*scales=*/true) +
+         R"(<p class="caption">The known points. If the line still rises at its end, search longer.</p>)";
 }
 
 std::string unproven_html(const Planner& planner, const Folder& folder) {
@@ -194,7 +216,7 @@ std::string render_search_page(const Heading& heading, const Planner& planner, c
       fmt::format(R"(<section aria-label="Summary"><p class="says">{}</p>)", summarise(planner).conclusion());
   for (const std::string& note : heading.notes)
     page.summary += fmt::format(R"(<p class="lead">Not checked: {}.</p>)", escape_html(note));
-  page.summary += "</section>";
+  page.summary += problem_table(planner) + "</section>";
   for (std::size_t i = 0; i < planner.problems().size(); ++i) {
     const std::string name = fmt::format("Problem {}", i + 1);
     page.sections.push_back(

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct Scope {
   /// Whether the environment can run a valid plan. Null: any.
   std::function<bool(const Plan&)> can_run = nullptr;
   std::uint32_t value_size = 0;  ///< of the registers of some runs; 0: all runs have short values
+  std::uint32_t low_rate = 0;    ///< of some runs; 0: all runs have that of their base
+  std::set<Method> without = {};
 
   [[nodiscard]] bool allows(const Job& job) const;
 };
@@ -38,17 +41,23 @@ class Planner {
   /// In the order in which the runs ended.
   void add(std::vector<Record> records);
   /// `running`: the jobs that have no record yet. `left`: of the search's time. Each call gives a new number.
-  /// None: no run is worth starting in that time. Requires: the scope has bases.
-  [[nodiscard]] std::optional<Job> next(const std::vector<Job>& running, Duration left = seconds(3600));
+  /// Requires: the scope has bases.
+  [[nodiscard]] Job next(const std::vector<Job>& running, Duration left = seconds(3600));
 
   [[nodiscard]] const std::deque<Record>& records() const { return records_; }
   [[nodiscard]] const Catalogue& catalogue() const { return catalogue_; }
   [[nodiscard]] const Experience& experience() const { return experience_; }
   [[nodiscard]] const std::vector<Problem>& problems() const { return problems_; }
   [[nodiscard]] bool is_in_shard(const Point& point) const;
+  struct PointCount {
+    std::uint64_t all = 0;
+    std::uint64_t tried = 0;
+  };
+  [[nodiscard]] PointCount count_points() const;
 
  private:
-  [[nodiscard]] std::optional<Job> next_shrinking(const std::vector<Job>& running, Duration left) const;
+  [[nodiscard]] std::optional<Job> next_shrinking(const std::vector<Job>& running) const;
+  [[nodiscard]] std::vector<Method> methods_due(const std::vector<Job>& running) const;
   [[nodiscard]] Job next_exploration(const std::vector<Job>& running, Duration left) const;
 
   const Scope scope_;

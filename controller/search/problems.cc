@@ -25,6 +25,15 @@ bool are_neighbours(const Point& one, const Point& other) {
          (call.follows == other.call.follows && call.follows.find(' ') != std::string::npos);
 }
 
+/// Whatever their faults are.
+bool shows_alike(const Cause& one, const Cause& other) {
+  if (one.kind != other.kind) return false;
+  if (one.kind == Kind::kCrash)
+    return one.crash_words == other.crash_words && one.component == other.component;
+  return one.workload == other.workload &&
+         (one.kind == Kind::kOutage || are_like_names(one.symptom, other.symptom));
+}
+
 bool is_same_crash(const Cause& one, const Cause& other, const Catalogue& catalogue) {
   if (!one.aim || !other.aim) {
     // A crash at a random time, or a node that exits after an error, may meet the same point.
@@ -43,44 +52,29 @@ bool is_same_crash(const Cause& one, const Cause& other, const Catalogue& catalo
 bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
   if (one.kind != other.kind || one.component != other.component) return false;
   if (one.kind == Kind::kCrash) return is_same_crash(one, other, catalogue);
-  if (one.workload != other.workload || one.aim.has_value() != other.aim.has_value()) return false;
+  if (!shows_alike(one, other) || one.aim.has_value() != other.aim.has_value()) return false;
   if (one.aim)
     return are_like_actions(one.aim->action, other.aim->action) &&
            are_neighbours(one.aim->point, other.aim->point) &&
            catalogue.are_alike(one.aim->point, other.aim->point);
-  if (one.events.empty() || other.events.empty())
-    return one.faults == other.faults && one.symptom == other.symptom;
-  return one.faults == other.faults || (one.effects == other.effects && one.symptom == other.symptom);
+  return one.faults == other.faults || one.effects == other.effects;
 }
 
 /// Whether a failure after these faults needs no shrinking of its own.
 bool explains(const Route& route, const Cause& suspect, const Catalogue& catalogue) {
   const Cause& cause = route.cause;
-  if (route.shrunk.is_long_shot()) return false;
-  if (is_same_cause(cause, suspect, catalogue)) return true;
-  const bool shows_alike = cause.kind == Kind::kCrash ? cause.crash_words == suspect.crash_words
-                                                      : cause.workload == suspect.workload &&
-                                                            route.symptoms.contains(suspect.symptom);
-  return route.shrunk.has_repeated && !cause.aim && cause.kind == suspect.kind && shows_alike &&
-         std::ranges::includes(suspect.faults, cause.faults);
+  if (!route.shrunk.has_repeated && !route.shrunk.next) return false;
+  return is_same_cause(cause, suspect, catalogue) ||
+         (route.shrunk.has_repeated && !cause.aim && shows_alike(cause, suspect) &&
+          std::ranges::includes(suspect.faults, cause.faults));
 }
 
 bool may_be_one_bug(const Route& one, const Route& other) {
   const Cause& cause = one.cause;
-  if (one.known != other.known || cause.kind != other.cause.kind) return false;
-  if (cause.kind == Kind::kCrash)
-    return cause.crash_words == other.cause.crash_words && cause.component == other.cause.component;
-  if (cause.workload != other.cause.workload) return false;
-  // Its faults are only a guess, and one bug shows as several anomalies.
-  if (!other.shrunk.has_repeated) return one.shrunk.has_repeated || cause.symptom == other.cause.symptom;
-  // Between the same two changes of a folder, any way to end a node leaves the same files.
-  if (cause.aim && other.cause.aim && cause.aim->point.call.follows.find(' ') != std::string::npos &&
-      cause.aim->point.call.follows == other.cause.aim->point.call.follows &&
-      cause.component == other.cause.component)
-    return true;
-  if (cause.kind != Kind::kOutage && !one.symptoms.contains(other.cause.symptom) &&
-      !other.symptoms.contains(cause.symptom))
-    return false;
+  if (one.known != other.known || !shows_alike(cause, other.cause)) return false;
+  // Two bugs may end with the same words, so crashes at different points stay apart.
+  if (cause.kind == Kind::kCrash && cause.aim && other.cause.aim) return false;
+  if (!other.shrunk.has_repeated) return true;  // Its faults are only a guess.
   const auto needs_point = [](const Cause& each) { return each.aim && is_crash(each.aim->action); };
   return families_of(cause) == families_of(other.cause) && needs_point(cause) == needs_point(other.cause);
 }
@@ -103,23 +97,10 @@ std::vector<Cause> suspects_of(const Failure& failure) {
   return suspects;
 }
 
-/// Whether the run of a failure had played what `route` needs, which may have left the damage.
-bool had_faults_of(const Route& route, const Failure& failure) {
-  const Cause& cause = route.cause;
-  return route.shrunk.has_repeated && !cause.events.empty() && cause.kind == failure.symptom->kind &&
-         std::ranges::any_of(failure.earlier(), [&](const Played& played) {
-           const Cause earlier(failure.record->events_of(played), failure);
-           return cause.aim
-                      ? earlier.aim && earlier.aim->point == cause.aim->point
-                      : cause.kind == Kind::kCrash && std::ranges::includes(earlier.faults, cause.faults);
-         });
-}
-
 /// Higher is better understood.
 auto standing_of(const Route& route) {
   const Shrunk& shrunk = route.shrunk;
-  return std::tuple(shrunk.is_confirmed(), shrunk.has_repeated, !shrunk.is_long_shot(),
-                    shrunk.next.has_value());
+  return std::tuple(shrunk.is_confirmed(), shrunk.has_repeated, shrunk.next.has_value());
 }
 
 class RouteFinder {
@@ -135,16 +116,11 @@ class RouteFinder {
       return each.known && each.cause.symptom == failure.symptom->name &&
              evidence_.are_alike(failure, each.shrunk.example, false);
     };
-    // Wrong data can lie unread for long, so any earlier trial may be its cause.
-    std::vector<Cause> possible = suspects;
-    for (const Played& played :
-         failure.symptom->kind == Kind::kAnswer ? failure.earlier() : std::vector<Played>())
-      possible.emplace_back(failure.record->events_of(played), failure);
-    is_accepted_ = is_known(possible, known_) || (!explores && std::ranges::any_of(routes_, names_it));
+    is_accepted_ = is_known(suspects, known_) || (!explores && std::ranges::any_of(routes_, names_it));
     // A run that shrinks one failure may show another.
     Route* same = find([&](const Route& each) {
       if (!explores && each.keys.contains(failure.record->key) &&
-          evidence_.are_alike(failure, each.shrunk.example, true))
+          evidence_.are_alike(failure, each.shrunk.example, false))
         return true;
       return std::ranges::any_of(suspects,
                                  [&](const Cause& suspect) { return explains(each, suspect, catalogue_); });
@@ -206,19 +182,16 @@ class RouteFinder {
 };
 
 template <class Test>
-bool any_repeated_route(const std::vector<Problem>& problems, const Test& test) {
-  return std::ranges::any_of(problems, [&](const Problem& problem) {
-    return std::ranges::any_of(problem.routes,
-                               [&](const Route& route) { return route.shrunk.has_repeated && test(route); });
-  });
+bool any_route(const std::vector<Problem>& problems, const Test& test) {
+  return std::ranges::any_of(problems,
+                             [&](const Problem& each) { return std::ranges::any_of(each.routes, test); });
 }
 
 }  // namespace
 
 std::string Route::repeat_text() const {
   const auto& [failed, runs] = shrunk.repeats;
-  if (shrunk.stage != Shrunk::Stage::kDone)
-    return shrunk.has_repeated ? "repeated, but not confirmed yet" : "not repeated yet";
+  if (shrunk.next) return shrunk.has_repeated ? "repeated, but not confirmed yet" : "not repeated yet";
   if (runs == 0)
     return failures == 1 ? "seen once" : fmt::format("seen {} times, but not repeated by its plan", failures);
   const std::string control =
@@ -269,12 +242,6 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
   for (Route& route : routes) {
     auto same = std::ranges::find_if(problems,
                                      [&](const Problem& each) { return may_be_one_bug(each.main(), route); });
-    const auto echoed = std::ranges::find_if(problems, [&](const Problem& each) {
-      return !route.shrunk.has_repeated && route.known == each.main().known &&
-             had_faults_of(each.main(), route.shrunk.example);
-    });
-    route.is_echo = echoed != problems.end();
-    if (same == problems.end()) same = echoed;
     if (same == problems.end()) same = problems.emplace(same);
     same->routes.push_back(std::move(route));
     std::ranges::stable_sort(same->routes, std::greater(), standing_of);
@@ -283,7 +250,7 @@ std::vector<Problem> find_problems(const std::deque<Record>& records, const Cata
 }
 
 bool repeats_problem(const Aim& aim, const std::vector<Problem>& problems) {
-  return any_repeated_route(problems, [&](const Route& route) {
+  return any_route(problems, [&](const Route& route) {
     const std::optional<Aim>& known = route.cause.aim;
     if (!known || known->point != aim.point || !is_exact(aim.action)) return false;
     // At a rare call, an error ends the node too. A common one stands for many moments.
@@ -294,25 +261,22 @@ bool repeats_problem(const Aim& aim, const std::vector<Problem>& problems) {
   });
 }
 
-bool repeats_problem(const Events& events, const std::string& workload,
-                     const std::vector<Problem>& problems) {
+bool repeats_problem(const Events& events, const std::string& workload, const std::vector<Problem>& problems,
+                     bool widely) {
   std::set<std::string> steps;
   for (const FaultEvent& event : events) steps.insert(step_of(event));
-  return any_repeated_route(problems, [&](const Route& route) {
+  const std::string signature = signature_of(events);
+  return any_route(problems, [&](const Route& route) {
     const Cause& cause = route.cause;
+    // Another workload may show another bug.
+    if (cause.events.empty() || (cause.kind == Kind::kAnswer && cause.workload != workload)) return false;
     if (cause.aim) {
       return std::ranges::any_of(
           events, [&](const FaultEvent& event) { return aim_of(event, cause.roles) == cause.aim; });
     }
-    // A rare failure does not crowd out the others, and another workload may show another bug.
-    const bool is_easy = route.failures >= 3 || route.shrunk.example.earlier().size() == 1;
-    const auto is_there = [&](const FaultEvent& needed) {
-      return needed.trigger && needed.trigger->point.follows != kFollowsItself
-                 ? std::ranges::count(events, needed.trigger, &FaultEvent::trigger) > 0
-                 : steps.contains(step_of(needed));
-    };
-    return is_easy && !cause.events.empty() && (cause.kind != Kind::kAnswer || cause.workload == workload) &&
-           std::ranges::all_of(cause.events, is_there);
+    const auto is_there = [&](const FaultEvent& needed) { return steps.contains(step_of(needed)); };
+    return (route.shrunk.has_repeated && signature == signature_of(cause.events)) ||
+           (widely && route.failures > 1 && std::ranges::all_of(cause.events, is_there));
   });
 }
 

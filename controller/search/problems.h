@@ -20,7 +20,6 @@ struct Route {
   std::set<std::string> symptoms = {};
   std::set<std::uint64_t> keys = {};  ///< of the jobs that have shrunk its failures
   bool known = false;
-  bool is_echo = false;  ///< it has not repeated, and its run had the faults of another route
 
   [[nodiscard]] std::string sentence() const { return cause.sentence(shrunk.is_confirmed()); }
   /// "confirmed: fails in 2 of 2 runs, and in 0 of 1 without its last fault", "seen once".
@@ -43,7 +42,9 @@ struct Problem {
 
 /// Whether it would likely show a problem again, so that one easy bug does not fill the night.
 [[nodiscard]] bool repeats_problem(const Aim& aim, const std::vector<Problem>& problems);
+/// `widely`: not only its very trial counts, but also any that has all faults of a problem that was met
+/// twice.
 [[nodiscard]] bool repeats_problem(const Events& events, const std::string& workload,
-                                   const std::vector<Problem>& problems);
+                                   const std::vector<Problem>& problems, bool widely);
 
 }  // namespace ordeal::search

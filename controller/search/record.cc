@@ -119,7 +119,6 @@ static void json_fields(JsonFields& json, Played& played) {
   json.field("ended", played.ended);
   json.field("recovery", played.recovery);
   json.field("is_whole", played.is_whole);
-  json.field_if_set("is_novel", played.is_novel);
   json.field("faults", played.faults);
 }
 
@@ -141,7 +140,6 @@ static void json_fields(JsonFields& json, Symptom& symptom) {
   json.field("since", symptom.since);
   json.field("node", symptom.node);
   json.field("words", symptom.words);
-  json.field("landed", symptom.landed);
 }
 
 static void json_fields(JsonFields& json, OddLine& line) {

@@ -30,7 +30,6 @@ struct Played {
   Duration ended;
   Duration recovery;      ///< the longest of its rounds
   bool is_whole = false;  ///< the cluster recovered from its last round
-  bool is_novel = false;  ///< the nodes' logs or the clients showed something new
   std::vector<Injected> faults = {};
 };
 
@@ -61,9 +60,12 @@ struct Symptom {
   std::optional<Duration> since = {};  ///< the first operation that it contradicts
   NodeId node = {};                    ///< that showed it
   std::string words = {};              ///< the last of a node that exited
-  /// The last file call of that node before its latest crash.
-  std::optional<FilePoint> landed = {};
 };
+
+/// A checker that cannot tell two anomalies apart names both, as in "stale read or lost write".
+[[nodiscard]] inline bool are_like_names(const std::string& one, const std::string& other) {
+  return one.find(other) != std::string::npos || other.find(one) != std::string::npos;
+}
 
 /// A line whose shape no passing run had shown when this one began.
 struct OddLine {
@@ -80,7 +82,7 @@ struct Record {
   std::vector<Played> played;
   std::vector<Sighting> sightings;
   std::vector<OddLine> odd_lines;     ///< of a failure, the most telling first
-  std::vector<std::uint64_t> shapes;  ///< of the new log lines and errors of a run that passed
+  std::vector<std::uint64_t> shapes;  ///< of the new log lines of a run that passed
   Roles roles;
   std::vector<std::string> node_names;  ///< of an application
   std::map<std::string, std::vector<std::string>> dependencies;

@@ -29,8 +29,7 @@ Symptom old_symptom(const Value::Map& document, const Record& record) {
           .says = record.says,
           .at = JsonFields::member<std::optional<Duration>>(document, "symptom_at").value_or(record.load),
           .node = JsonFields::member<NodeId>(document, "node"),
-          .words = words.value_or(""),
-          .landed = JsonFields::member<std::optional<FilePoint>>(document, "landed")};
+          .words = words.value_or("")};
 }
 
 Status read_old_rounds(const Value::Map& document, Record& record) {

@@ -16,11 +16,6 @@ FaultEvent timed(Duration at, Duration length, FaultRequest request) {
   return event;
 }
 
-bool has_one_node(const FaultRequest& request) {
-  return request.target == "leader" || request.target == "follower" || request.target == "one" ||
-         request.target == kThatNode;
-}
-
 /// A leader has the most to get wrong.
 double weight_of_target(const std::string& target) {
   return target == "leader"                        ? 4
@@ -98,7 +93,7 @@ std::vector<Trial> scenes(const Repertoire& repertoire, const Timing& timing) {
     if (std::ranges::all_of(events, [&](const FaultEvent& event) { return repertoire.has(event.request); }))
       trials.push_back({std::move(events), Method::kScene, std::move(name)});
   };
-  const Duration absence = timing.pace * 2;
+  const Duration absence = timing.pace * 3 / 2;
   // The wait shows what a steady load does.
   add("restart", {timed(seconds(5), kBrief, {"kill", "", "one"})});
   add("restart of all", {timed({}, kBrief, {"kill", "", "all"})});
@@ -149,7 +144,7 @@ Duration Composer::draw_length(const FaultRequest& request) {
       break;
   }
   const bool may_exit = fault_traits(request.fault).shape(request.shape).may_restart_node();
-  return may_exit ? milliseconds(600) : rounded(std::min(pace, 3.0) * (1 + rng_.unit()) + 0.7);
+  return may_exit ? milliseconds(600) : rounded(std::min(pace, 3.0) * (1 + rng_.unit()));
 }
 
 std::optional<FaultEvent> Composer::draw(const std::function<bool(const FaultRequest&)>& fits) {
@@ -247,16 +242,22 @@ Events Composer::failover() {
       events.push_back(std::move(event));
     }
   }
-  // A slow network widens every race.
-  FaultRequest slow{"packets", "delay", "all"};
-  if (!repertoire_.has(slow) || rng_.chance(1, 2)) return events;
-  if (rng_.chance(2, 3)) slow.figures["delay"] = milliseconds(rng_.between(1, 4) * 10).ns();
-  Duration end;
-  for (FaultEvent& event : events) {
-    event.at = event.at + milliseconds(500);
-    end = std::max(end, end_of(event));
+  // A slow network widens every race, and a wrong clock or a lost reply tests what the old leader believes.
+  std::optional<FaultEvent> condition = draw([&](const FaultRequest& request) {
+    return part_of(request) == Part::kCondition && !stands_alone(request) &&
+           (request.target == target || request.target == "all");
+  });
+  if (FaultRequest slow{"packets", "delay", "all"}; repertoire_.has(slow) && rng_.chance(1, 3)) {
+    slow.figures["delay"] = milliseconds(rng_.between(1, 4) * 10).ns();
+    condition = timed({}, {}, slow);
   }
-  events.insert(events.begin(), timed({}, end, slow));
+  if (!condition || rng_.chance(1, 4)) return events;
+  for (FaultEvent& event : events) {
+    event.at = event.at + milliseconds(400);
+    condition->length = std::max(condition->length, end_of(event));
+  }
+  if (has_one_node(condition->request)) events.front().request.target = kThatNode;
+  events.insert(events.begin(), *std::move(condition));
   return events;
 }
 

@@ -30,16 +30,17 @@ class Composer {
   Composer(const Repertoire& repertoire, Timing timing, Rng& rng)
       : repertoire_(repertoire), timing_(timing), rng_(rng) {}
 
-  /// The leader is lost in one of several ways, and comes back after an election.
+  /// The leader is lost in one of several ways, mostly under a further fault, and comes back after an
+  /// election.
   [[nodiscard]] Events failover();
   /// One to three faults, mostly at one node.
   [[nodiscard]] Events sequence();
-  /// Adds a fault during the last one, soon after it, or after the recovery.
-  [[nodiscard]] Events extend(Events events, bool disrupts);
   /// Three sequences of faults of all kinds, side by side.
   [[nodiscard]] Events dense();
 
  private:
+  /// Adds a fault during the last one, soon after it, or after the recovery.
+  [[nodiscard]] Events extend(Events events, bool disrupts);
   [[nodiscard]] std::optional<FaultEvent> draw(const std::function<bool(const FaultRequest&)>& fits);
   [[nodiscard]] Duration draw_length(const FaultRequest& request);
   [[nodiscard]] Events absence(const std::string& target);

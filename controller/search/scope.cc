@@ -20,6 +20,7 @@ namespace {
 
 constexpr std::size_t kBasesMax = 64;
 constexpr std::uint32_t kCrowdMax = 20;
+constexpr std::uint32_t kLowRate = 50;
 /// More than a sector, and no multiple of one.
 constexpr std::uint32_t kLongValueSize = 700;
 
@@ -239,6 +240,8 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   setting.scope.known = declared.known;
   if (!options.concurrency && std::ranges::all_of(setting.scope.bases, load_may_rise))
     setting.scope.crowd = std::min(kCrowdMax, 6 * usual->plan.nodes);
+  if (!options.rate && std::ranges::all_of(setting.scope.bases, load_may_rise))
+    setting.scope.low_rate = kLowRate;
   const auto cuts_writes = [](const FaultRequest& request) {
     return request.shape == "torn" || request.shape == "short-write";
   };

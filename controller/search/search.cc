@@ -11,6 +11,7 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -29,6 +30,14 @@ constexpr int kFalseStartsMax = 3;
 /// Clusters that start together starve each other.
 constexpr Duration kStartsApart = milliseconds(400);
 constexpr Duration kRemindEvery = seconds(10);
+
+/// Workers that are forked later count in it too. It lasts as long as the process.
+std::atomic<std::uint64_t>* shared_counter() {
+  void* const page =
+      ::mmap(nullptr, sizeof(std::uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  ORDEAL_CHECK(page != MAP_FAILED);
+  return new (page) std::atomic<std::uint64_t>(0);
+}
 
 class Search {
  public:
@@ -56,7 +65,7 @@ class Search {
       }
       if (campaign::interrupted() || !status.ok()) stop_workers(now);
       if (Status taken = take_ended(); status.ok()) status = std::move(taken);
-      hooks_.progress(ledger_.summary(), now - began, workers_.size());
+      hooks_.progress(ledger_.summary(), now - began, workers_.size(), *faults_);
     }
     ledger_.folder().remove_unrecorded(ledger_.planner().records());
     Outcome found = ledger_.outcome();
@@ -96,6 +105,8 @@ class Search {
     base.expect_recovery = job.base.expect_recovery;
     base.time_limit = job.base.time_limit;
     if (job.base.load.concurrency == setting_.scope.crowd) base.load.concurrency = setting_.scope.crowd;
+    if (setting_.scope.low_rate > 0 && job.base.load.rate == setting_.scope.low_rate)
+      base.load.rate = setting_.scope.low_rate;
     base.workload.value_size = job.base.workload.value_size;
     base.stop_at_violation = job.base.stop_at_violation;
     return base;
@@ -117,9 +128,7 @@ class Search {
   Status start_worker(Duration left) {
     std::vector<Job> running;
     for (const auto& [worker, job] : workers_) running.push_back(job);
-    std::optional<Job> next = ledger_.planner().next(running, left);
-    if (!next) return {};
-    Job& job = *next;
+    Job job = ledger_.planner().next(running, left);
     const campaign::CampaignOptions* known = find_run(job);
     if (known == nullptr)
       return invalid_argument(fmt::format("{} has records of another search. Remove that folder",
@@ -149,7 +158,7 @@ class Search {
     ::setpgid(0, 0);  // A terminal's signals come through the search alone, once.
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != parent) ::_exit(1);
-    const Record record = run_job(job, std::move(run), ledger_.folder().path(), ledger_.planner());
+    const Record record = run_job(job, std::move(run), ledger_.folder().path(), ledger_.planner(), *faults_);
     if (campaign::interrupted() && !record.failed()) ::_exit(0);
     const Status written = ledger_.folder().write_record(record);
     if (!written.ok()) std::fprintf(stderr, "ordeal search: %s\n", written.error().message.c_str());
@@ -189,6 +198,7 @@ class Search {
   Ledger ledger_;
   Pacer pacer_;
   std::map<pid_t, Job> workers_;
+  std::atomic<std::uint64_t>* const faults_ = shared_counter();
   int false_starts_ = 0;
   std::optional<MonotonicTime> told_to_stop_;  ///< when the user was last reminded of that
 };
@@ -202,6 +212,7 @@ std::filesystem::path folder_of(const Setting& setting, std::uint32_t shard, std
 Result<Outcome> run_search(Setting setting, const Options& options, const Hooks& hooks) {
   setting.scope.shard = options.shard;
   setting.scope.shards = options.shards;
+  setting.scope.without = options.without;
   setting.scope.seed = options.seed ? *options.seed + options.shard : campaign::draw_seed();
   Result<Folder> folder = Folder::open(options.store / folder_of(setting, options.shard, options.shards),
                                        setting.scope.bases.front().system.folder);

@@ -20,12 +20,14 @@ struct Options {
   std::optional<std::uint64_t> seed = {};
   std::uint64_t bytes_max = std::uint64_t{2} << 30U;  ///< of the runs that are kept
   std::vector<std::string> argv = {};
+  std::set<Method> without = {};
 };
 
 struct Hooks {
   Ledger::Note note;
-  /// A few times a second.
-  std::function<void(const Summary& summary, Duration elapsed, std::size_t running)> progress;
+  /// A few times a second. `faults` includes those of the runs that are going on.
+  std::function<void(const Summary& summary, Duration elapsed, std::size_t running, std::uint64_t faults)>
+      progress;
   /// Optional. A run has ended.
   std::function<void(const Record& record)> recorded = nullptr;
 };

@@ -10,8 +10,6 @@
 namespace ordeal::search {
 namespace {
 
-using Stage = Shrunk::Stage;
-
 constexpr std::uint32_t kFailuresWanted = 2;
 constexpr std::uint32_t kConfirmationsMax = 4;
 /// With those that prove nothing.
@@ -20,15 +18,6 @@ constexpr std::size_t kCountedRunsMax = 8;
 constexpr Duration kShortRun = seconds(8);
 constexpr Duration kLongRun = seconds(30);
 constexpr std::int64_t kTimesMax = 24;
-
-/// A crash at a fixed time may have met a narrow moment by luck. Empty: the events do not end with one.
-Events aimed_at(const FilePoint& point, Events events) {
-  FaultEvent& last = events.back();
-  if (last.trigger || part_of(last.request) != Part::kCrash || !last.request.role.empty()) return {};
-  if (last.request.target != "all") last.request.target = kThatNode;
-  last.trigger = {.kind = NodeEventKind::kFileCall, .within = seconds(6), .skips = true, .point = point};
-  return events;
-}
 
 /// Whether the event comes in a recovery, and the one before it only began that recovery once more.
 bool follows_restart(const Events& events, std::size_t place) {
@@ -53,24 +42,19 @@ class Shrinker {
 
   Shrunk run() && {
     if (record_.is_migrated && resume()) {
-      enter(Stage::kConfirming);
       control();
       if (result_.repeats.failed < kFailuresWanted) confirm();
     } else if (isolate()) {
-      result_.misses = 0;
-      enter(Stage::kShrinking);
       remove_halves();
       remove_events();
       remove_triggers();
       control();
-      enter(Stage::kConfirming);
       // The runs that confirm it may take longer to fail, and the control must last as long.
       for (std::size_t size = SIZE_MAX; events_.size() < std::exchange(size, events_.size());) {
         confirm();
         control();
       }
     }
-    enter(Stage::kDone);
     result_.job = job_of(events_, times_);
     // That was enough for the run to fail, and the first runs of a search wait longer.
     result_.job.base.expect_recovery = result_.example.record->job.base.expect_recovery;
@@ -89,10 +73,6 @@ class Shrinker {
     const Duration once = std::max(likely_length_of(events, recovery_), kBrief);
     return static_cast<std::uint32_t>(
         std::clamp<std::int64_t>((length + once / 2).ns() / once.ns(), 1, kTimesMax));
-  }
-
-  void enter(Stage stage) {
-    if (!result_.next) result_.stage = stage;
   }
 
   /// Null: that run is the next to be made, unless an earlier one is, or it is no valid plan.
@@ -163,7 +143,6 @@ class Shrinker {
     // The trial before may have left damage that this one has only brought out.
     if (first > 0) add(joined(first - 1, first + 1), kShortRun);
     add(likeliest, kLongRun);
-    if (const auto& landed = failure_.symptom->landed) add(aimed_at(*landed, likeliest), kShortRun);
     add(joined(0, earlier_.size()), Duration());
     return all;
   }
@@ -200,12 +179,8 @@ class Shrinker {
     if (earlier_.empty()) return adopt({}, 1) || adopt({}, 1, 1);
     const auto all = guesses();
     std::tie(events_, times_) = all.front();
-    const auto repeats_it = [&](const auto& guess) {
-      if (adopt(guess.first, guess.second)) return true;
-      result_.misses += result_.next ? 0 : 1;
+    if (std::ranges::none_of(all, [&](const auto& guess) { return adopt(guess.first, guess.second); }))
       return false;
-    };
-    if (std::ranges::none_of(all, repeats_it) && !adopt(all.back().first, 1, 1)) return false;
     // Enough repetitions that a run which passes means something.
     const auto needed = static_cast<std::uint32_t>(result_.example.earlier().size());
     const std::uint32_t times =
@@ -344,8 +319,7 @@ bool Evidence::are_alike(const Failure& one, const Failure& other, bool loosely)
   if (one.symptom->kind != Symptom::Kind::kAnswer) return one.crash_words() == other.crash_words();
   if (name == other_name) return true;
   if (without_faults_.contains(name) || without_faults_.contains(other_name)) return false;
-  // A checker that cannot tell two anomalies apart names both.
-  return loosely || name.find(other_name) != std::string::npos || other_name.find(name) != std::string::npos;
+  return loosely || are_like_names(name, other_name);
 }
 
 Shrunk shrink(const Failure& failure, const Evidence& evidence) {

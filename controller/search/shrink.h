@@ -45,21 +45,15 @@ struct Repeats {
 };
 
 struct Shrunk {
-  enum class Stage : std::uint8_t { kIsolating, kShrinking, kConfirming, kDone };
-
-  Stage stage = Stage::kIsolating;
   Job job;                       ///< the smallest that has failed, as one trial
   Failure example;               ///< of that job
   Repeats repeats;               ///< of runs after the one that made it the smallest
   Repeats control;               ///< without its last fault
-  std::optional<Job> next;       ///< set unless the stage is kDone
+  std::optional<Job> next;       ///< none: it is done
   std::set<std::uint64_t> keys;  ///< of the jobs that it has asked for
-  int misses = 0;                ///< plans that did not repeat it, while none has
   bool has_repeated = false;     ///< another run has failed in the same way
 
   [[nodiscard]] const Events& events() const { return job.trials.front().events; }
-  /// The likeliest plans have not repeated it.
-  [[nodiscard]] bool is_long_shot() const { return misses > 1 || (!has_repeated && !next); }
   /// Its plan failed twice more, and the control passed.
   [[nodiscard]] bool is_confirmed() const {
     return repeats.failed >= 2 && (events().empty() || control.runs > control.failed);

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 namespace ordeal::search {
 namespace {
@@ -57,12 +56,15 @@ Summary summarise(const Planner& planner) {
     ++summary.runs;
     if (record.is_decided()) ++summary.decided;
     spans.emplace_back(record.ended - record.took, record.ended);
+    summary.of_runs += record.took;
+    if (!record.job.explores) summary.of_shrinking += record.took;
     for (std::size_t i = 0; record.job.explores && i < record.played.size(); ++i) {
       const Played& played = record.played[i];
       const auto is_aimed = [&](const Injected& fault) {
         return fault.had_effect && record.trial_of(played).events[fault.event].trigger;
       };
       if (!played.faults.empty()) ++summary.trials;
+      summary.of_trials += played.ended - played.began;
       if (std::ranges::any_of(played.faults, is_aimed)) ++summary.aimed_trials;
     }
   }
@@ -73,13 +75,9 @@ Summary summarise(const Planner& planner) {
     covered = std::max(begin, to);
     summary.time = summary.time + (*covered - begin);
   }
-  std::map<std::string, bool> tried;
-  for (const auto& [point, entry] : planner.catalogue().entries()) {
-    const auto has_result = [](const auto& each) { return each.second.passed + each.second.failed > 0; };
-    if (planner.is_in_shard(point)) tried[point.name()] |= std::ranges::any_of(entry.tries, has_result);
-  }
-  summary.points = tried.size();
-  for (const auto& [name, is_tried] : tried) summary.points_tried += is_tried ? 1 : 0;
+  const Planner::PointCount points = planner.count_points();
+  summary.points = points.all;
+  summary.points_tried = points.tried;
   summary.problems = planner.problems().size();
   for (const Problem& problem : planner.problems()) summary.known += problem.main().known ? 1 : 0;
   return summary;

@@ -18,6 +18,9 @@ struct Summary {
   std::uint64_t problems = 0;
   std::uint64_t known = 0;  ///< of those
   Duration time;            ///< during which a run was going on
+  Duration of_runs;         ///< added up, as are its two parts
+  Duration of_trials;       ///< in the runs that explored
+  Duration of_shrinking;
 
   /// "2 problems in 8 h. 870 runs, 9500 trials, 212 of 230 points tried (92 %)."
   [[nodiscard]] std::string text() const;

@@ -28,11 +28,10 @@ bool names_disk_error(std::string line) {
 class SymptomFinder {
  public:
   SymptomFinder(const campaign::RunResult& result, const Record& record, Duration load_start,
-                const std::vector<env::FileCallCount>& calls, const std::vector<campaign::LogLine>& lines)
+                const std::vector<campaign::LogLine>& lines)
       : result_(result),
         record_(record),
         load_start_(load_start),
-        calls_(calls),
         lines_(lines),
         faults_(report::faults_of(result.history)) {}
 
@@ -56,7 +55,14 @@ class SymptomFinder {
       const bool is_told = finding.checker == "live"
                                ? std::ranges::count_if(findings, is_invalid) > (ends.empty() ? 1 : 2)
                                : is_of_service(finding) && !ends.empty();
-      if (is_invalid(finding) && !is_told) add_finding(finding);
+      if (!is_invalid(finding) || is_told) continue;
+      add_finding(finding);
+      // A headline tells of one witness, and the others may show other anomalies.
+      Finding single = finding;
+      for (std::size_t i = 0; i < finding.witnesses.size() && !is_of_service(finding); ++i) {
+        single.witnesses = {finding.witnesses[i]};
+        add_finding(single);
+      }
     }
     return std::move(symptoms_);
   }
@@ -68,11 +74,11 @@ class SymptomFinder {
 
   void add(Symptom symptom) {
     const auto is_same = [&](const Symptom& each) {
-      return each.kind == symptom.kind && each.name == symptom.name && each.words == symptom.words;
+      return each.kind == symptom.kind && are_like_names(each.name, symptom.name) &&
+             each.words == symptom.words;
     };
     if (std::ranges::any_of(symptoms_, is_same)) return;
     symptom.says = report::with_node_names(symptom.says, result_.info.node_names);
-    symptom.landed = landing_of(symptom);
     symptoms_.push_back(std::move(symptom));
   }
 
@@ -132,25 +138,9 @@ class SymptomFinder {
     add(std::move(symptom));
   }
 
-  [[nodiscard]] std::optional<FilePoint> landing_of(const Symptom& symptom) const {
-    std::optional<Duration> down;
-    for (const report::FaultRecord& fault : faults_) {
-      if (fault.shape_traits().effect == FaultEffect::kStops && fault.began &&
-          std::ranges::count(fault.nodes, symptom.node) > 0 && fault.asked - load_start_ <= symptom.at)
-        down = fault.began->latest - load_start_;
-    }
-    std::optional<FilePoint> point;
-    for (const env::FileCallCount& count : calls_) {
-      if (down && count.at <= *down && count.node == symptom.node && !count.point.is_send())
-        point = count.point;
-    }
-    return point;
-  }
-
   const campaign::RunResult& result_;
   const Record& record_;
   const Duration load_start_;
-  const std::vector<env::FileCallCount>& calls_;
   const std::vector<campaign::LogLine>& lines_;
   const std::vector<report::FaultRecord> faults_;
   std::vector<Symptom> symptoms_;
@@ -159,9 +149,8 @@ class SymptomFinder {
 }  // namespace
 
 std::vector<Symptom> find_symptoms(const campaign::RunResult& result, const Record& record,
-                                   Duration load_start, const std::vector<env::FileCallCount>& calls,
-                                   const std::vector<campaign::LogLine>& lines) {
-  return SymptomFinder(result, record, load_start, calls, lines).find();
+                                   Duration load_start, const std::vector<campaign::LogLine>& lines) {
+  return SymptomFinder(result, record, load_start, lines).find();
 }
 
 }  // namespace ordeal::search

@@ -4,7 +4,6 @@
 
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/result.h"
-#include "controller/env/wire/file_call_wire.h"
 #include "controller/search/record.h"
 
 #include <vector>
@@ -14,7 +13,6 @@ namespace ordeal::search {
 /// `record` has its odd lines. `load_start` is on the history's clock.
 [[nodiscard]] std::vector<Symptom> find_symptoms(const campaign::RunResult& result, const Record& record,
                                                  Duration load_start,
-                                                 const std::vector<env::FileCallCount>& calls,
                                                  const std::vector<campaign::LogLine>& lines);
 
 }  // namespace ordeal::search

@@ -14,7 +14,7 @@ namespace ordeal::search {
 /// The shortest fault.
 inline constexpr Duration kBrief = milliseconds(100);
 
-/// How a trial was made.
+/// How a trial was made. Only older records have kReuse.
 enum class Method : std::uint8_t { kScene, kAimed, kSequence, kFailover, kDense, kReuse, kReplay };
 [[nodiscard]] std::string_view to_text(Method method);
 

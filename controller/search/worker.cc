@@ -77,10 +77,13 @@ std::uint64_t hash_of_shape(const std::string& shape) {
 /// Notes when each log had which size, because their lines have no common form of time.
 class RunWatcher final : public campaign::Observer {
  public:
+  explicit RunWatcher(std::atomic<std::uint64_t>& faults) : faults_(faults) {}
+
   void started(const report::RunInfo& /*info*/, const std::filesystem::path& directory) override {
     folder = directory;
   }
   void progress(const RunProgress& progress) override {
+    faults_ += progress.faults_verified - std::exchange(counted_, progress.faults_verified);
     if (progress.phase > RunPhase::kLoad) return;
     for (const auto& [file, size] : campaign::log_sizes(folder))
       sizes_[file].try_emplace(size, progress.elapsed);
@@ -102,6 +105,8 @@ class RunWatcher final : public campaign::Observer {
   std::filesystem::path folder;
 
  private:
+  std::atomic<std::uint64_t>& faults_;
+  std::uint64_t counted_ = 0;
   std::map<std::filesystem::path, std::map<std::uint64_t, Duration>> sizes_;
 };
 
@@ -129,18 +134,17 @@ class ResultReader {
         campaign::read_log_lines(result_.directory, result_.info.node_names);
     campaign::rank_log_lines(lines, result_.history);
     read_shapes(watcher, lines);
-    // Ignored: without the list, the run only reveals no points.
-    auto read = campaign::read_file_calls(result_.directory);
-    std::vector<env::FileCallCount> calls = read.ok() ? *std::move(read) : std::vector<env::FileCallCount>();
-    mask_names(calls);
-    if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_, calls, lines);
+    if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_, lines);
     const auto is_stop = [](const Symptom& each) { return each.kind == Symptom::Kind::kStop; };
     if (record_.failed() && std::ranges::all_of(record_.symptoms, is_stop)) {
       // It ended at that exit, so its answers were not all read back.
       record_.verdict = verdict::judge_answers(result_.verdict, /*is_excused=*/true);
       record_.says = "a node stopped on purpose after a failed call, but only once the fault was over";
     }
-    if (record_.job.explores) read_sightings(std::move(calls));
+    if (!record_.job.explores) return;
+    // Ignored: without the list, the run only reveals no points.
+    auto calls = campaign::read_file_calls(result_.directory);
+    read_sightings(calls.ok() ? *std::move(calls) : std::vector<env::FileCallCount>());
   }
 
  private:
@@ -188,24 +192,11 @@ class ResultReader {
 
   void read_shapes(const RunWatcher& watcher, const std::vector<campaign::LogLine>& lines) {
     std::set<std::uint64_t> seen;
-    const auto is_new = [&](std::uint64_t shape, Duration at) {
-      if (planner_.experience().is_usual(shape) || seen.size() == kShapesMax || !seen.insert(shape).second)
-        return false;
-      if (Played* played = played_at(at); played != nullptr && !planner_.experience().was_seen(shape))
-        played->is_novel = true;
-      return true;
-    };
     for (const campaign::LogLine& line : lines) {
       const OddLine odd{line.quote, hash_of_shape(line.shape), watcher.time_of(line).value_or(record_.load)};
-      if (is_new(odd.shape, odd.at) && record_.failed() && record_.odd_lines.size() < kOddLinesMax)
+      if (planner_.experience().is_usual(odd.shape) || seen.size() == kShapesMax) continue;
+      if (seen.insert(odd.shape).second && record_.failed() && record_.odd_lines.size() < kOddLinesMax)
         record_.odd_lines.push_back(odd);
-    }
-    const HistoryTable& history = result_.history;
-    std::set<std::string_view> errors;
-    for (std::size_t i = 0; i < history.size(); ++i) {
-      const auto error = history.pool().as_string(history.error(i));
-      if (error && history.process(i) != kNemesisProcess && errors.insert(*error).second)
-        is_new(hash_of_shape(campaign::line_shape(*error)), history.time(i) - start_);
     }
     if (record_.verdict == report::RunVerdict::kValid) record_.shapes.assign(seen.begin(), seen.end());
   }
@@ -235,6 +226,7 @@ class ResultReader {
   }
 
   void read_sightings(std::vector<env::FileCallCount> calls) {
+    mask_names(calls);
     for (const report::LeaderInterval& leader : result_.info.leaders) {
       if (leader.from > start_ && !leader.resumed)
         calls.push_back({leader.from - start_, leader.node, {std::string(kElectionCall), "", ""}, 1});
@@ -273,7 +265,7 @@ class ResultReader {
 }  // namespace
 
 Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesystem::path& folder,
-               const Planner& planner) {
+               const Planner& planner, std::atomic<std::uint64_t>& faults) {
   const MonotonicTime began = os::monotonic_now();
   run.plan = job.plan();
   run.plan.seed = job.number;
@@ -281,7 +273,7 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
   record.job = job;
   record.roles = roles_in_use(job.base);
   record.node_names = job.base.system.node_names;
-  RunWatcher watcher;
+  RunWatcher watcher(faults);
   const Result<campaign::RunResult> result = campaign::run_campaign(std::move(run), watcher);
   if (result.ok()) {
     ResultReader(*result, planner, record).read(watcher);

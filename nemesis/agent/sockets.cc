@@ -1,15 +1,21 @@
 #include "nemesis/agent/sockets.h"
 
 #include "nemesis/agent/ssh_rules.h"
+#include "os/fd.h"
 #include "os/files.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
 #include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstring>
 #include <filesystem>
 #include <set>
 #include <sstream>
@@ -83,6 +89,39 @@ std::vector<SocketEntry> read_socket_tables(const std::vector<std::string>& name
   return all;
 }
 
+/// /proc/net/tcp walks the hash table of all connections on the machine, which takes milliseconds. False: the
+/// kernel lacks sock_diag.
+bool add_tcp_listeners(std::uint8_t family, std::vector<SocketEntry>& sockets) {
+  struct Request {
+    nlmsghdr header;
+    inet_diag_req_v2 body;
+  };
+  const Request request{{sizeof(Request), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0},
+                        {family, IPPROTO_TCP, 0, 0, 1U << TCP_LISTEN, {}}};
+  const os::Fd link(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+  if (send(link.get(), &request, sizeof request, 0) < 0) return false;
+  std::array<char, 32768> buffer{};
+  for (ssize_t size = 0; (size = recv(link.get(), buffer.data(), buffer.size(), 0)) > 0;) {
+    nlmsghdr header{};
+    for (const char* at = buffer.data(); at < buffer.data() + size; at += NLMSG_ALIGN(header.nlmsg_len)) {
+      std::memcpy(&header, at, sizeof header);
+      if (header.nlmsg_type != SOCK_DIAG_BY_FAMILY) {
+        int error = 0;
+        std::memcpy(&error, at + sizeof header, sizeof error);
+        return header.nlmsg_type == NLMSG_DONE && error == 0;
+      }
+      inet_diag_msg found{};
+      std::memcpy(&found, at + sizeof header, sizeof found);
+      std::array<char, INET6_ADDRSTRLEN> text{};
+      const std::string_view local = inet_ntop(family, found.id.idiag_src, text.data(), text.size());
+      const bool is_loopback =
+          local == "::1" || local.starts_with("127.") || local.starts_with("::ffff:127.");
+      sockets.push_back({true, is_loopback, ntohs(found.id.idiag_sport), "", found.idiag_inode});
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp) {
@@ -117,8 +156,17 @@ std::vector<SocketEntry> read_sockets() {
   return read_socket_tables({"tcp", "tcp6", "udp", "udp6"});
 }
 
+std::vector<SocketEntry> read_listeners() {
+  std::vector<SocketEntry> sockets = read_socket_tables({"udp", "udp6"});
+  if (!add_tcp_listeners(AF_INET, sockets) || !add_tcp_listeners(AF_INET6, sockets)) sockets = read_sockets();
+  std::erase_if(sockets, [](const SocketEntry& socket) { return !socket.listens; });
+  return sockets;
+}
+
 std::set<std::uint16_t> listening_tcp_ports() {
-  return listening_ports(read_socket_tables({"tcp", "tcp6"}));
+  std::vector<SocketEntry> sockets = read_listeners();
+  std::erase_if(sockets, [](const SocketEntry& socket) { return socket.udp; });
+  return listening_ports(sockets);
 }
 
 PeerConnections count_peer_connections(const std::vector<SocketEntry>& sockets, const Peers& peers,
@@ -170,6 +218,11 @@ std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family)
 std::vector<ProcessRef> listening_processes(const std::vector<ProcessRef>& family) {
   const std::vector<SocketEntry> sockets = read_sockets();
   return owners_of_ports(family, sockets, listening_ports(sockets));
+}
+
+bool is_listening(const std::vector<ProcessRef>& family) {
+  const std::vector<SocketEntry> sockets = read_listeners();
+  return !owners_of_ports(family, sockets, listening_ports(sockets)).empty();
 }
 
 std::vector<ProcessRef> back_end_processes(const std::vector<ProcessRef>& family) {

@@ -30,6 +30,8 @@ struct SocketEntry {
 /// Reads /proc/net/tcp, tcp6, udp or udp6. Lines of another form are skipped.
 [[nodiscard]] std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp);
 [[nodiscard]] std::vector<SocketEntry> read_sockets();
+/// Only those that listen, which is far cheaper.
+[[nodiscard]] std::vector<SocketEntry> read_listeners();
 /// Those that other machines can connect to.
 [[nodiscard]] std::set<std::uint16_t> listening_tcp_ports();
 
@@ -53,6 +55,8 @@ struct Partners {
 [[nodiscard]] std::vector<ProcessRef> serving_processes(const std::vector<ProcessRef>& family);
 /// The same for all listening ports, which does not change with the load.
 [[nodiscard]] std::vector<ProcessRef> listening_processes(const std::vector<ProcessRef>& family);
+/// Whether one of them owns a listening socket that other machines can use.
+[[nodiscard]] bool is_listening(const std::vector<ProcessRef>& family);
 /// Those of `family` whose port is in use by the loopback address, as a server behind a proxy is.
 [[nodiscard]] std::vector<ProcessRef> back_end_processes(const std::vector<ProcessRef>& family);
 /// The TCP ports on which `family` listens for other machines.

@@ -103,8 +103,7 @@ void WriteWatch::look() {
   }
   if (ending_) return;
   if (!load_since_ns_ && now < started_by_) {
-    if (!listening_processes(family_of(running_)).empty())
-      started_by_ = std::min(started_by_, now + kStartAfterListening);
+    if (is_listening(family_of(running_))) started_by_ = std::min(started_by_, now + kStartAfterListening);
     return;
   }
   if (!load_since_ns_) load_since_ns_ = file_time_now_ns();

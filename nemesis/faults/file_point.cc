@@ -3,6 +3,7 @@
 #include "common/json_fields.h"
 
 #include <algorithm>
+#include <cctype>
 #include <cstdint>
 
 namespace ordeal {
@@ -37,6 +38,14 @@ bool is_number_or_random(std::string_view word) {
   return word.size() >= 6 && changes >= 3;
 }
 
+/// One of its groups may have no digit.
+bool starts_with_uuid(std::string_view text) {
+  constexpr std::string_view kForm = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+  return std::ranges::equal(text.substr(0, kForm.size()), kForm, [](char c, char wanted) {
+    return wanted == '-' ? c == '-' : std::isxdigit(static_cast<unsigned char>(c)) != 0;
+  });
+}
+
 }  // namespace
 
 bool fits_pattern(std::string_view wanted, std::string_view seen) {
@@ -58,6 +67,12 @@ std::string file_pattern(std::string_view path) {
   std::string pattern;
   const auto add_number = [&] { pattern += pattern.ends_with('#') ? "" : "#"; };
   while (!path.empty()) {
+    if (starts_with_uuid(path)) {
+      add_number();
+      pattern += "-#-#-#-#";
+      path.remove_prefix(36);
+      continue;
+    }
     const auto* const end = std::ranges::find(path, CharClass::kOther, class_of);
     const std::string_view word =
         path.substr(0, std::max<std::size_t>(1, static_cast<std::size_t>(end - path.begin())));

@@ -1,8 +1,9 @@
 """Runs a node in one thread. Clients and peers send lines of JSON over TCP, each to a port of their own.
 
-usage: server.py NAME NAME=HOST,... DATA BUGS EVIDENCE
+usage: server.py NAME NAME=HOST,... DATA BUGS FOLDER EVIDENCE
 """
 import json
+import os
 import select
 import socket
 import sys
@@ -115,7 +116,8 @@ class Server:
 
 
 if __name__ == "__main__":
-    own_name, members, folder, bug_names, evidence = sys.argv[1:]
+    own_name, members, folder, bug_names, shared, evidence_name = sys.argv[1:]
+    evidence = os.path.join(shared, evidence_name)
     all_hosts = dict(member.split("=") for member in members.split(","))
     try:
         Server(own_name, all_hosts, Storage(Disk(folder), Bugs(bug_names, evidence))).run()

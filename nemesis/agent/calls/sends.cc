@@ -66,13 +66,11 @@ std::string first_words(std::string_view bytes) {
 
 FilePoint SendPoints::name(const Send& send, MonotonicTime now) {
   constexpr std::size_t kPatternsMax = 48;
-  // To list the sockets takes milliseconds, and a port above this is seldom a server's.
+  // A port above this is seldom a server's.
   const bool may_be_new = send.own_port < 32768 && !listening_.contains(send.own_port);
   if (!looked_ || now > *looked_ + seconds(may_be_new ? 1 : 15)) {
     looked_ = now;
-    for (const SocketEntry& socket : read_sockets()) {
-      if (socket.listens) listening_.insert(socket.port);
-    }
+    for (const SocketEntry& socket : read_listeners()) listening_.insert(socket.port);
   }
   std::string pattern = first_words(send.first_bytes);
   if (patterns_.size() < kPatternsMax) patterns_.insert(pattern);
@@ -127,9 +125,7 @@ bool WantedSend::matches(const Send& send) const {
     return each.contains(send.host) && (each.port == 0 || each.port == send.port);
   });
   if (any_peer || !of_clients) return any_peer || is_named;
-  return !is_named && std::ranges::any_of(read_sockets(), [&](const SocketEntry& socket) {
-    return socket.listens && socket.port == send.own_port;
-  });
+  return !is_named && std::ranges::count(read_listeners(), send.own_port, &SocketEntry::port) > 0;
 }
 
 }  // namespace ordeal::agent
