@@ -183,7 +183,7 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
   add_number(command, "--concurrency", {0, UINT32_MAX}, plan.concurrency,
              "Run N clients. Default: at most two for each node, and six in some runs.");
   add_number(command, "--rate", {0, UINT32_MAX}, plan.rate,
-             "Send N operations per second. Default: 150, and 50 in some runs.");
+             "Send N operations per second. Default: 150, and 40 in some runs.");
   add_value(command, "--plant", "ID", plan.plants,
             "Switch on a planted bug of a built-in protocol. May be repeated.");
   add_value(command, "--without", "METHOD", flags->without,

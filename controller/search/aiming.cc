@@ -124,6 +124,13 @@ void Aimer::reserve(const Trial& trial) {
   }
 }
 
+void Aimer::drop_what_needs_writes() {
+  std::erase_if(candidates_, [&](const Candidate& each) {
+    return !each.is_common &&
+           (catalogue_.is_periodic(each.aim.point) || each.way->second.phase == Catalogue::Phase::kCatchUp);
+  });
+}
+
 FaultEvent Aimer::event_for(const Candidate& candidate, const Way& way) {
   FaultEvent event = event_of(candidate.aim, roles_, timing_.draw_absence(rng_));
   event.races = true;

@@ -27,6 +27,8 @@ class Aimer {
 
   /// Leaves out what another run is going to try.
   void reserve(const Trial& trial);
+  /// Leaves out the points that come only every so many writes, or when a node has missed many.
+  void drop_what_needs_writes();
   /// None: no aim is left.
   [[nodiscard]] std::optional<Trial> next();
   /// Lets the first fault of each round wait for a common call at its target. In the middle of a write, it

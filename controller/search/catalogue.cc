@@ -15,6 +15,7 @@ constexpr std::size_t kWaysPerPhaseMax = 3;
 constexpr std::size_t kEventsInWayMax = 3;
 constexpr std::ptrdiff_t kFollowsMax = 8;
 constexpr std::ptrdiff_t kSendsMax = 48;
+constexpr std::uint64_t kRareSendsMax = 2;
 /// A node that is away for so long has something to catch up on.
 constexpr Duration kLongAbsence = seconds(2);
 
@@ -97,7 +98,10 @@ Point Catalogue::key_of(Point point) const {
 }
 
 void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
-  const auto [found, is_new] = entries_.try_emplace(key_of(sighting.point));
+  Point point = sighting.point;
+  // Bytes that only look like words make a send that nobody sees again.
+  if (point.call.is_send() && (sends_[point] += sighting.calls) <= kRareSendsMax) point.call.follows.clear();
+  const auto [found, is_new] = entries_.try_emplace(key_of(std::move(point)));
   Entry& entry = found->second;
   if (is_new) entry.found_after = took_;
   entry.calls += sighting.calls;

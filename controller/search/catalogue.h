@@ -71,6 +71,7 @@ class Catalogue {
 
   NameMask mask_;
   std::map<Point, Entry> entries_;
+  std::map<Point, std::uint64_t> sends_;  ///< how often each was seen
   /// The next two count only the runs that could have seen such a point.
   std::map<std::pair<Watch, std::string>, std::uint32_t> plays_;  ///< by the signature of the faults
   std::map<Watch, double> steady_;  ///< the operations before the first fault of a trial

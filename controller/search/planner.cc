@@ -70,6 +70,11 @@ class RunComposer {
     }
   }
 
+  void lower_rate() {
+    job_.base.load.rate = scope_.low_rate;
+    aimer_.drop_what_needs_writes();
+  }
+
   void fill(Method method, Duration length) {
     for (int refusals = 0; length_ < length && events_ < kEventsPerRunMax && refusals < kRefusalsMax;) {
       if (std::optional<Trial> trial = make(method); !trial || !add(*std::move(trial))) ++refusals;
@@ -294,9 +299,8 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
     job.base.workload.value_size = scope_.value_size;
   RunComposer composer(*this, scope_, job, running, restarts, rng);
   composer.add_scenes(length / 2);
-  // The load takes most of the processors' time, and only rare file calls need many writes.
-  if (job.trials.empty() && !aims && scope_.low_rate > 0 && rng.chance(3, 4))
-    job.base.load.rate = scope_.low_rate;
+  // The load takes most of the processors' time, and only some points need many writes.
+  if (job.trials.empty() && scope_.low_rate > 0 && rng.chance(aims ? 2 : 4, 5)) composer.lower_rate();
   for (const Method method : methods) composer.fill(method, length);
   return job;
 }

@@ -262,7 +262,7 @@ Events Composer::failover() {
 }
 
 Events Composer::dense() {
-  const double length = std::clamp(3 * timing_.pace.seconds(), 3.0, 12.0);
+  const double length = std::clamp(2 * timing_.pace.seconds(), 2.0, 8.0);
   Events events;
   for (int lane = 0; lane < 3; ++lane) {
     for (double at = length / 3 * rng_.unit(); at < length;) {

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t kBasesMax = 64;
 constexpr std::uint32_t kCrowdMax = 20;
-constexpr std::uint32_t kLowRate = 50;
+constexpr std::uint32_t kLowRate = 40;
 /// More than a sector, and no multiple of one.
 constexpr std::uint32_t kLongValueSize = 700;
 

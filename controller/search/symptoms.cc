@@ -1,9 +1,12 @@
 #include "controller/search/symptoms.h"
 
 #include "checkers/simple/fault_times.h"
+#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/stall_times.h"
 #include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/node_names.h"
+#include "controller/run/health_watch.h"
 
 #include <fmt/format.h>
 
@@ -104,8 +107,13 @@ class SymptomFinder {
                                : told != lines_.end()        ? told->quote.text
                                                              : "";
     // Once it has been restarted, the failed call is no reason any more.
+    const auto has_exited_since = [&](std::size_t line) {
+      return line < end.position && result_.history.time(line) >= latest->asked &&
+             detail_text(result_.history.op(line).value, "node") == end.node;
+    };
     if (!reason.empty() && latest != faults_.rend() && latest->traits().kind == FaultKind::kDisk &&
-        latest->exited.find(end.node) == nullptr && at < latest->to(at) + kTimeToStop) {
+        at < latest->to(at) + kTimeToStop &&
+        std::ranges::none_of(nemesis_lines(result_.history, kNodeExited), has_exited_since)) {
       crash.kind = Kind::kStop;
       crash.name = latest->shape;
       crash.words = reason;

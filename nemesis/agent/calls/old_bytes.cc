@@ -2,6 +2,7 @@
 
 #include "common/check.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -69,6 +70,8 @@ void OldBytes::split(std::int64_t at) {
 }
 
 void OldBytes::save(const os::Fd& file, ByteRange range) {
+  // Space that is only allocated counts as data once it is cached, so to read ahead would never reach a hole.
+  if (range.to - range.from > kExtentBytesMax) posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
   for (std::int64_t at = range.from; at < range.to;) {
     const auto next = extents_.upper_bound(at);
     if (next != extents_.begin() && std::prev(next)->second.to > at) {
