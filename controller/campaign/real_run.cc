@@ -343,7 +343,7 @@ class Campaign {
 
   Result<RunResult> judge() {
     if (const std::string reach = reach_text(components_of(options_.plan, summary_.application));
-        !reach.empty())
+        !reach.empty() && !options_.is_brief)
       observer_.note(NoteKind::kCleanup, reach);
     observer_.checking(recorder_->events());
     report::ReportInput input;

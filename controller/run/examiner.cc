@@ -217,6 +217,13 @@ bool Examiner::serves_as_before() const {
   return !in_charge_ || (nodes_are_back() && recovery_.serves_as_before());
 }
 
+CommandWatch::Progress Examiner::judge_round() const {
+  using Progress = CommandWatch::Progress;
+  if (commands_) return judges_written_rounds(plan_) ? commands_->progress() : Progress::kSettled;
+  if (!round_reads_.is_over()) return Progress::kOpen;
+  return round_reads_.saw_wrong_set() ? Progress::kFailed : Progress::kSettled;
+}
+
 void Examiner::ask_absent_nodes(Now now, RunOutput& output) {
   for (const NodeId node : nodes_.entries()) {
     if (nodes_.is_alive(node) || !nodes_.must_be_alive(node) || now.monotonic < ask_again_[node] ||

@@ -64,6 +64,8 @@ class Examiner {
   void begin_round_recovery(MonotonicTime now);
   /// The system has recovered only if it is still well at `not_before`.
   [[nodiscard]] RoundRecovery run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output);
+  /// Of a written round, once the nodes serve as before.
+  [[nodiscard]] CommandWatch::Progress judge_round() const;
   /// The load has to wait.
   [[nodiscard]] bool asks_alone(MonotonicTime now) const {
     return share_.asks_alone(now) || (commands_ && commands_->holds_load(now));

@@ -6,6 +6,7 @@
 #include "common/user_text.h"
 #include "controller/run/command_watch.h"
 #include "controller/run/footprints.h"
+#include "controller/run/round_reads.h"
 
 #include <fmt/format.h>
 
@@ -34,9 +35,9 @@ class MarkCounts final : public CommandWatch {
 
   /// Otherwise a slow worker would never catch up, and the next fault would hit this round's writes.
   [[nodiscard]] bool holds_load(MonotonicTime now) const override {
-    return stage_ == Stage::kLoad && progress_ == Progress::kOpen && plan_.random_faults &&
-           plan_.random_faults->in_rounds && wait_ && is_quiet_since(wait_->began) && wait_->counts >= 2 &&
-           now > wait_->began + kHoldAfter;
+    return stage_ == Stage::kLoad && progress_ == Progress::kOpen && wait_ && is_quiet_since(wait_->began) &&
+           wait_->counts >= 2 && now > wait_->began + kHoldAfter &&
+           ((plan_.random_faults && plan_.random_faults->in_rounds) || judges_written_rounds(plan_));
   }
 
   bool run_final(MonotonicTime now) override {

@@ -15,9 +15,13 @@ constexpr Duration kRoundReadsMax = milliseconds(500);
 
 }  // namespace
 
+bool judges_written_rounds(const Plan& plan) {
+  return plan.stop_at_violation && count_rounds(plan) > 0;
+}
+
 RoundReads::RoundReads(const ExaminerPart& part, Rng rng)
     : ExaminerPart(part),
-      is_active_(plan_.stop_at_violation && count_rounds(plan_) > 0 && !plan_.system.replaces_workload &&
+      is_active_(judges_written_rounds(plan_) && !plan_.system.replaces_workload &&
                  (plan_.workload.name == "register" || plan_.workload.name == "set")),
       rng_(rng) {}
 

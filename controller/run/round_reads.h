@@ -12,6 +12,8 @@
 
 namespace ordeal {
 
+[[nodiscard]] bool judges_written_rounds(const Plan& plan);
+
 class RoundReads : private ExaminerPart {
  public:
   RoundReads(const ExaminerPart& part, Rng rng);

@@ -69,9 +69,11 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
                                          (spans_.size() - 1) % count_ + 1));
       return false;
     case Stage::kGap:
-      if (now < stage_began_ + kRoundGap || !examiner_.round_reads().is_over()) return true;
-      if (!examiner_.round_reads().saw_wrong_set()) return begin_next(now);
-      output.notes.push_back("a set was wrong, so the load ends");
+      if (now < stage_began_ + kRoundGap || examiner_.judge_round() == CommandWatch::Progress::kOpen)
+        return true;
+      if (examiner_.judge_round() == CommandWatch::Progress::kSettled) return begin_next(now);
+      output.notes.push_back(
+          fmt::format("round {} has failed, so the load ends", (spans_.size() - 1) % count_ + 1));
       return false;
   }
   return false;

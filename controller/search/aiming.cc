@@ -234,8 +234,7 @@ std::optional<Trial> Aimer::next() {
   // A recovery may leave damage that only the next one meets.
   const bool crashes_again = first.aim.action == Action::kKill && first.aim.point.is_file_call() &&
                              rng_.chance(first.is_common || first.tries > 0 ? 3 : 1, 4);
-  const bool exits = experience_.mostly_exits(request_of(first.aim.action)) && rng_.chance(2, 3);
-  if (crashes_again || (needs_restart(first.aim.action) && !exits)) {
+  if (crashes_again || needs_restart(first.aim.action)) {
     FaultEvent again{Duration(), kBrief, request_of(Action::kKill)};
     again.round = 1;
     events = followed_by(std::move(events), {again});

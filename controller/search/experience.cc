@@ -67,10 +67,10 @@ void Experience::add(const Record& record) {
     for (const std::string& to : all) dependencies_.emplace(from, to);
   }
   if (!record.job.explores) return;
-  if (record.verdict == report::RunVerdict::kValid) {
-    if (!record.is_migrated) insert_sorted(overheads_, record.took - record.load);
+  if (record.is_decided() && !record.is_migrated) {
+    insert_sorted(overheads_, record.took - record.load);
     // The examiner has found the cluster well, so its round gave up too early.
-    if (!record.played.empty() && !record.played.back().is_whole && !record.is_migrated)
+    if (!record.failed() && !record.played.empty() && !record.played.back().is_whole)
       insert_sorted(recoveries_, record.played.back().recovery);
   }
   for (const Duration restart : record.restarts) insert_sorted(restarts_, restart);
@@ -88,7 +88,6 @@ void Experience::add_played(const Record& record, const Played& played) {
   if (trial.method == Method::kScene)
     scenes_[record.job.settings() + trial.scene] += played.is_whole ? 1 : 0.3;
   for (const Injected& fault : played.faults) {
-    exits_[label_of(trial.events[fault.event].request)] += fault.has_exited ? 1 : -1;
     if (trial.events[fault.event].trigger) continue;
     auto& [asked, had_effect] = effects_[futility_key(trial.events[fault.event].request)];
     ++asked;
@@ -123,7 +122,7 @@ Duration Experience::patience() const {
 }
 
 Duration Experience::overhead() const {
-  return overheads_.empty() ? seconds(4) : overheads_[overheads_.size() / 2];
+  return overheads_.empty() ? seconds(4) : overheads_[overheads_.size() / 3];  // Some met an outage.
 }
 
 bool Experience::knows_scene(const std::string& scene, const std::string& settings) const {
@@ -134,11 +133,6 @@ bool Experience::knows_scene(const std::string& scene, const std::string& settin
 bool Experience::is_futile(const FaultRequest& request) const {
   const auto found = effects_.find(futility_key(request));
   return found != effects_.end() && found->second.first >= 2 && found->second.second == 0;
-}
-
-bool Experience::mostly_exits(const FaultRequest& request) const {
-  const auto found = exits_.find(label_of(request));
-  return found != exits_.end() && found->second > 1;
 }
 
 bool Experience::is_harmless(const Events& events, const std::string& workload) const {

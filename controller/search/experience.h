@@ -55,8 +55,6 @@ class Experience {
   [[nodiscard]] bool knows_scene(const std::string& scene, const std::string& settings) const;
   /// It was asked for, and has never had an effect.
   [[nodiscard]] bool is_futile(const FaultRequest& request) const;
-  /// A node mostly exits under it, and is restarted at the heal.
-  [[nodiscard]] bool mostly_exits(const FaultRequest& request) const;
   /// Such faults have often passed, so no run needs to show that.
   [[nodiscard]] bool is_harmless(const Events& events, const std::string& workload) const;
   /// A passing run had a log line of this shape.
@@ -77,7 +75,6 @@ class Experience {
   std::map<std::string, double> scenes_;                                    ///< 1 and more: known
   std::map<std::string, std::pair<std::uint32_t, std::uint32_t>> effects_;  ///< asked, and had an effect
   std::map<std::string, std::uint32_t> passes_;                             ///< by workload and signature
-  std::map<std::string, int> exits_;  ///< by label: how many more times a node exited than not
   std::set<std::uint64_t> usual_;
   Coverage coverage_;
   std::array<Effort, 7> efforts_ = {};

@@ -283,8 +283,9 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
     return job;
   }
   // The first runs know no points yet. Later ones are long enough to make up for a slow start.
+  const Duration first = seconds(job.base.system.node_names.empty() ? 12 : 60);
   const Duration usual =
-      !records_.empty() ? std::clamp(experience_.overhead() * 9, seconds(25), seconds(180)) : seconds(12);
+      !records_.empty() ? std::clamp(experience_.overhead() * 9, seconds(25), seconds(300)) : first;
   const Duration length = std::min(usual, std::max(left - experience_.overhead(), seconds(12)));
   const std::vector<Method> methods = methods_due(running);
   const bool aims = !methods.empty() && methods.front() == Method::kAimed;

@@ -98,9 +98,10 @@ Events Record::events_of(const Played& each, std::size_t count) const {
 bool Record::has_passed(const Played& each) const {
   // A crash or an outage follows its cause at once. A wrong answer may lie unread for long.
   return is_decided() && each.is_whole && std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
-           return symptom.kind == Symptom::Kind::kStop ||
-                  (symptom.kind != Symptom::Kind::kLogLine &&
-                   each.ended < symptom.since.value_or(symptom.at) && &each != &played.back());
+           return symptom.kind == Symptom::Kind::kStop || (symptom.kind != Symptom::Kind::kLogLine &&
+                                                           (each.ended < symptom.since.value_or(symptom.at) ||
+                                                            (symptom.since && each.began > symptom.at)) &&
+                                                           &each != &played.back());
          });
 }
 
@@ -110,7 +111,6 @@ static void json_fields(JsonFields& json, Injected& fault) {
   json.field("node", fault.node);
   json.field("had_effect", fault.had_effect);
   json.field_if_set("before", fault.before);
-  json.field_if_set("has_exited", fault.has_exited);
 }
 
 static void json_fields(JsonFields& json, Played& played) {

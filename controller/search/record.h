@@ -20,7 +20,6 @@ struct Injected {
   NodeId node;                      ///< the latest that a fault had as its only target
   bool had_effect = true;           ///< it was verified, and the system met it
   std::vector<std::string> before;  ///< if a file call was held for it: the node's latest calls
-  bool has_exited = false;          ///< a node did, as it may after a failed call
 };
 
 /// A trial that began.

@@ -46,8 +46,12 @@ class Shrinker {
       if (result_.repeats.failed < kFailuresWanted) confirm();
     } else if (isolate()) {
       remove_halves();
-      remove_events();
-      remove_triggers();
+      // A fault that only led to a point is needless once its trigger has gone.
+      for (Events before; events_ != before;) {
+        remove_events();
+        before = events_;
+        remove_triggers();
+      }
       control();
       // The runs that confirm it may take longer to fail, and the control must last as long.
       for (std::size_t size = SIZE_MAX; events_.size() < std::exchange(size, events_.size());) {

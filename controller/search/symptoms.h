@@ -2,7 +2,6 @@
 // Lists all that was wrong in a run. Its headline tells only one thing, and a known bug must not hide a new
 // one.
 
-#include "controller/campaign/log_lines.h"
 #include "controller/campaign/result.h"
 #include "controller/search/record.h"
 
@@ -12,7 +11,6 @@ namespace ordeal::search {
 
 /// `record` has its odd lines. `load_start` is on the history's clock.
 [[nodiscard]] std::vector<Symptom> find_symptoms(const campaign::RunResult& result, const Record& record,
-                                                 Duration load_start,
-                                                 const std::vector<campaign::LogLine>& lines);
+                                                 Duration load_start);
 
 }  // namespace ordeal::search

@@ -130,17 +130,8 @@ class ResultReader {
     record_.restarts = restarts_of(result_.history, record_.job.base.nodes);
     for (const report::ComponentInfo& each : result_.info.components)
       record_.dependencies[each.name] = each.connects_to;
-    std::vector<campaign::LogLine> lines =
-        campaign::read_log_lines(result_.directory, result_.info.node_names);
-    campaign::rank_log_lines(lines, result_.history);
-    read_shapes(watcher, lines);
-    if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_, lines);
-    const auto is_stop = [](const Symptom& each) { return each.kind == Symptom::Kind::kStop; };
-    if (record_.failed() && std::ranges::all_of(record_.symptoms, is_stop)) {
-      // It ended at that exit, so its answers were not all read back.
-      record_.verdict = verdict::judge_answers(result_.verdict, /*is_excused=*/true);
-      record_.says = "a node stopped on purpose after a failed call, but only once the fault was over";
-    }
+    read_shapes(watcher);
+    if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_);
     if (!record_.job.explores) return;
     // Ignored: without the list, the run only reveals no points.
     auto calls = campaign::read_file_calls(result_.directory);
@@ -176,8 +167,7 @@ class ResultReader {
       for (std::size_t i = 0; i < played->trial; ++i) event -= trials[i].events.size();
       const Value::Map call = fault.call.as_map() != nullptr ? *fault.call.as_map() : Value::Map();
       played->faults.push_back({event, fault.asked - start_, fault.that_node, had_effect(fault),
-                                JsonFields::member<std::vector<std::string>>(call, "before"),
-                                !fault.exited.is_nil()});
+                                JsonFields::member<std::vector<std::string>>(call, "before")});
     }
   }
 
@@ -190,7 +180,10 @@ class ResultReader {
            std::ranges::none_of(result_.verdict.vacuous, voids_it);
   }
 
-  void read_shapes(const RunWatcher& watcher, const std::vector<campaign::LogLine>& lines) {
+  void read_shapes(const RunWatcher& watcher) {
+    std::vector<campaign::LogLine> lines =
+        campaign::read_log_lines(result_.directory, result_.info.node_names);
+    campaign::rank_log_lines(lines, result_.history);
     std::set<std::uint64_t> seen;
     for (const campaign::LogLine& line : lines) {
       const OddLine odd{line.quote, hash_of_shape(line.shape), watcher.time_of(line).value_or(record_.load)};

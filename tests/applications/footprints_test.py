@@ -95,11 +95,6 @@ class Billing(Application):
 
     def setUp(self):
         super().setUp()
-        for name in "postgres:15", "redis:7", "nginx:1.22":
-            shell("docker", "tag", f"real.local/{name}", name)
-        shell("docker", "tag", "real.local/base", "debian:12")
-        dockerfile = self.folder / "app/Dockerfile"
-        dockerfile.write_text(dockerfile.read_text().replace("RUN apt-get", "# The image has these:"))
         self.assertEqual(self.ordeal("init", "billing", "--from", "compose.yaml").returncode, 0)
         system = self.folder / "billing/system.yaml"
         system.write_text(system.read_text().replace("#commands:", "commands:").replace("#  ", "  "))

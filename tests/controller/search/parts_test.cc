@@ -64,6 +64,7 @@ TEST(Pacer, FollowsTheProcessorsAndTheMemory) {
 TEST(FilePoint, HasTheSameNameInEveryRun) {
   EXPECT_EQ(file_pattern("wal/0000000000000001-00000000000004d2.wal"), "wal/#-#.wal");
   EXPECT_EQ(file_pattern("version-2/currentEpoch.tmp"), "version-#/currentEpoch.tmp");
+  EXPECT_EQ(file_pattern("tmp-0f8fad5b-dbcb-469f-abcd-70867728950e.x"), "tmp-#-#-#-#-#.x");
   EXPECT_EQ(file_pattern("ib_logfile0"), "ib_logfile#");
   EXPECT_EQ(file_pattern("raft/S-xKq7PbWz/tav.idx"), "raft/S-#/tav.idx");
   EXPECT_EQ(file_pattern("db/#.log"), "db/#.log");

@@ -1,6 +1,7 @@
 // The search's decisions, on an imagined system whose file calls and bugs are known.
 
 #include "controller/search/planner.h"
+#include "controller/search/edits.h"
 #include "controller/search/summary.h"
 
 #include <gmock/gmock.h>
@@ -135,7 +136,7 @@ Job job_of(const std::vector<FaultRequest>& requests) {
 
 void explore(Planner& planner, int runs, const std::function<Record(const Job&)>& run) {
   for (int i = 0; i < runs; ++i) {
-    const Job job = planner.next({}).value();
+    const Job job = planner.next({});
     const Status fits = check_plan(job.plan());
     ASSERT_TRUE(fits.ok()) << fits.error().message;
     planner.add({run(job)});
@@ -221,13 +222,13 @@ TEST(SearchPlanner, TriesSeveralPointsOfARecoveryInOneTrialAndBlamesOne) {
   }
 }
 
-TEST(SearchPlanner, ConfirmsAProblemBeforeItExploresFurther) {
+TEST(SearchPlanner, ConfirmsTheFirstProblemAtOnce) {
   Planner planner(imagined_scope(), {});
   planner.add({imagine(job_of({kKill, kPause}), after(kPause))});
   EXPECT_THAT(sentences(planner), ElementsAre("Pausing a node may lead to a lost write."));
   explore(planner, 3, after(kPause));
   EXPECT_THAT(sentences(planner), ElementsAre("Pausing a node leads to a lost write."));
-  EXPECT_TRUE(planner.next({})->explores);
+  EXPECT_TRUE(planner.next({}).explores);
 }
 
 TEST(SearchPlanner, AnEasyBugIsOneProblemAndDoesNotFillTheSearch) {
@@ -236,10 +237,89 @@ TEST(SearchPlanner, AnEasyBugIsOneProblemAndDoesNotFillTheSearch) {
     scope.known = {name};
     Planner planner(scope, {});
     explore(planner, 40, after(kPowerOfAll));
-    ASSERT_THAT(planner.problems(), SizeIs(1));
+    ASSERT_THAT(sentences(planner), SizeIs(1));
     EXPECT_LT(planner.problems().front().main().failures, 5U);
     EXPECT_EQ(summarise(planner).exit_code(), 0) << name;
   }
+}
+
+TEST(SearchPlanner, AnEasyBugBansNoKindOfFault) {
+  Planner planner(imagined_scope(), {});
+  const Bug any_pause = [](const Events& events) {
+    return std::ranges::any_of(events, [](const FaultEvent& each) { return each.request.fault == "pause"; });
+  };
+  explore(planner, 30, any_pause);
+  ASSERT_TRUE(planner.problems().front().main().shrunk.is_confirmed());
+  std::set<bool> had_pause;
+  explore(planner, 40, [&](const Job& job) {
+    if (job.explores) had_pause.insert(any_pause(job.plan().fault_events));
+    return imagine(job, any_pause);
+  });
+  EXPECT_THAT(had_pause, ElementsAre(false, true));
+}
+
+TEST(SearchPlanner, ShrinksForAFifthOfTheTimeWhilePointsAreUntried) {
+  Planner planner(imagined_scope(), {});
+  int bugs = 0;
+  explore(planner, 100, [&](const Job& job) {
+    Record record = imagine(job, kNoBug);
+    record.sightings.push_back({0, 0, {"", {"read", "never again", ""}}, {}, false, 1});
+    if (job.explores) fail(record, crash(std::string(++bugs, 'x')));
+    return record;
+  });
+  const Summary summary = summarise(planner);
+  ASSERT_LT(summary.points_tried, summary.points);
+  EXPECT_NEAR(summary.of_shrinking.seconds() / summary.of_runs.seconds(), 0.19, 0.02);
+}
+
+TEST(SearchPlanner, LeavesOutAMethodOnRequest) {
+  Scope scope = imagined_scope();
+  scope.without = {Method::kAimed, Method::kDense};
+  Planner planner(scope, {});
+  explore(planner, 15, kNoBug);
+  for (const Method method : {Method::kAimed, Method::kSequence, Method::kFailover, Method::kDense})
+    EXPECT_EQ(planner.experience().effort(method).trials == 0, scope.without.contains(method));
+}
+
+TEST(SearchPlanner, AReplayThatFailsInAnotherWayIsAProblemWithAPlan) {
+  Planner planner(imagined_scope(), {});
+  planner.add({imagine(job_of({kPause}), kAnyFault, answer("duplicate"))});
+  explore(planner, 30, [](const Job& job) {
+    return imagine(job, job.explores ? kNoBug : kAnyFault, answer("dirty read"));
+  });
+  EXPECT_THAT(sentences(planner), UnorderedElementsAre("Pausing a node may lead to a duplicate.",
+                                                       "Pausing a node leads to a dirty read."));
+}
+
+TEST(SearchPlanner, TwoBugsWithTheSameLastWordsAreTwoProblems) {
+  Planner planner(imagined_scope(), {});
+  const Bug either = [](const Events& events) {
+    return at_point(kAppend)(events) || at_point(kRepair)(events);
+  };
+  explore(planner, 120, [&](const Job& job) { return imagine(job, either, crash("gap in the log")); });
+  EXPECT_THAT(sentences(planner),
+              UnorderedElementsAre(HasSubstr("writes log"), HasSubstr("resizes snap/tmp")));
+}
+
+TEST(SearchPlanner, ARemovedFaultHandsItsTargetOn) {
+  Events events =
+      job_of({{"clock", "jump-back", "leader"}, {"packets", "delay", "all"}, {"pause", "", "that-node"}})
+          .plan()
+          .fault_events;
+  EXPECT_EQ(without(events, 0, 1, {}).back().request.target, "leader");
+  events.back().trigger = {.kind = NodeEventKind::kFileCall, .node = "that-node", .point = kAppend};
+  EXPECT_EQ(without(events, 0, 1, {}).back().trigger->node, "leader");
+}
+
+TEST(SearchPlanner, ASendThatWasSeenOnlyTwiceIsNoPointOfItsOwn) {
+  Planner planner(imagined_scope(), {});
+  Record record = imagine(job_of({kKill}), kNoBug);
+  record.sightings = {{0, 0, {"", {"send", "peers", "*xzh*Kk"}}, {}, false, 2},
+                      {0, 0, {"", {"send", "peers", "*vote"}}, {}, false, 3}};
+  planner.add({record});
+  std::vector<std::string> names;
+  for (const auto& [point, entry] : planner.catalogue().entries()) names.push_back(point.name());
+  EXPECT_THAT(names, ElementsAre("send to peers", "send *vote to peers"));
 }
 
 TEST(SearchPlanner, EachSymptomOfARunIsAProblem) {
@@ -464,9 +544,9 @@ TEST(SearchPlanner, ContinuesFromItsPrintedRecords) {
   second.add(records);
   EXPECT_EQ(summarise(second).text(), summarise(first).text());
   EXPECT_THAT(sentences(second), Contains(sentences(first).front()));
-  const Job next = second.next({}).value();
+  const Job next = second.next({});
   EXPECT_FALSE(next.explores);
-  EXPECT_EQ(next.key(), first.next({})->key());
+  EXPECT_EQ(next.key(), first.next({}).key());
 }
 
 }  // namespace
