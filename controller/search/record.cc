@@ -98,10 +98,11 @@ Events Record::events_of(const Played& each, std::size_t count) const {
 bool Record::has_passed(const Played& each) const {
   // A crash or an outage follows its cause at once. A wrong answer may lie unread for long.
   return is_decided() && each.is_whole && std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
-           return symptom.kind == Symptom::Kind::kStop || (symptom.kind != Symptom::Kind::kLogLine &&
-                                                           (each.ended < symptom.since.value_or(symptom.at) ||
-                                                            (symptom.since && each.began > symptom.at)) &&
-                                                           &each != &played.back());
+           return symptom.kind == Symptom::Kind::kStop ||
+                  (symptom.kind != Symptom::Kind::kLogLine &&
+                   (each.ended < symptom.since.value_or(symptom.at) ||
+                    (symptom.has_rounds && each.began > symptom.at)) &&
+                   &each != &played.back());
          });
 }
 
@@ -140,6 +141,7 @@ static void json_fields(JsonFields& json, Symptom& symptom) {
   json.field("since", symptom.since);
   json.field("node", symptom.node);
   json.field("words", symptom.words);
+  json.field_if_set("has_rounds", symptom.has_rounds);
 }
 
 static void json_fields(JsonFields& json, OddLine& line) {

@@ -121,6 +121,7 @@ struct SymptomFinder {
     for (const report::RoundAnomaly& each : found) {
       const report::RoundResult& round = rounds.at(each.last_round - 1);
       Symptom symptom = told;
+      symptom.has_rounds = true;
       symptom.since = rounds.at(each.first_round - 1).began - load_start;
       symptom.at = std::min(each.exact ? round.healed : at, round.ended - milliseconds(1)) - load_start;
       if (found.size() > 1 && !is_wide(each))

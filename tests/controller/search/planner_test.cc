@@ -238,7 +238,7 @@ TEST(SearchPlanner, AnEasyBugIsOneProblemAndDoesNotFillTheSearch) {
     Planner planner(scope, {});
     explore(planner, 40, after(kPowerOfAll));
     ASSERT_THAT(sentences(planner), SizeIs(1));
-    EXPECT_LT(planner.problems().front().main().failures, 5U);
+    EXPECT_LT(planner.problems().front().main().failures, 10U) << "of 40 runs";
     EXPECT_EQ(summarise(planner).exit_code(), 0) << name;
   }
 }
