@@ -39,6 +39,7 @@ int report_search(const search::Outcome& outcome) {
   const search::Summary& summary = outcome.summary;
   const auto count = JsonFields::value_of<std::uint64_t>;
   std::set<std::string> names;
+  std::set<std::string> full_names;
   for (std::size_t i = 0; i < outcome.problems.size(); ++i) {
     const search::Found& problem = outcome.problems[i].front();
     std::string text = fmt::format("{}. {}{}", i + 1, problem.known ? "Known: " : "", route_text(problem));
@@ -60,7 +61,8 @@ int report_search(const search::Outcome& outcome) {
     details.emplace("other_plans", std::move(others));
     details.emplace("known_as", problem.name);
     // Programs track a result by its name, so that stays short unless another problem has it.
-    const std::string& name = names.insert(problem.wide_name).second ? problem.wide_name : problem.name;
+    std::string name = names.insert(problem.wide_name).second ? problem.wide_name : problem.name;
+    if (!full_names.insert(name).second) name = fmt::format("{} ({})", name, problem.sentence);
     record_result({name, problem.known ? kExitValid : kExitInvalid, problem.known ? "known" : "invalid",
                    problem.sentence, text, std::nullopt, outcome.page, std::move(details)});
   }

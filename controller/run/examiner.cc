@@ -219,7 +219,8 @@ bool Examiner::serves_as_before() const {
 
 CommandWatch::Progress Examiner::judge_round() const {
   using Progress = CommandWatch::Progress;
-  if (commands_) return judges_written_rounds(plan_) ? commands_->progress() : Progress::kSettled;
+  if (commands_)
+    return counts_marks(plan_) && judges_written_rounds(plan_) ? commands_->progress() : Progress::kSettled;
   if (!round_reads_.is_over()) return Progress::kOpen;
   return round_reads_.saw_wrong_set() ? Progress::kFailed : Progress::kSettled;
 }

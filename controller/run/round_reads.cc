@@ -34,16 +34,17 @@ void RoundReads::recorded(const Op& event) {
   if (plan_.workload.name == "set") judge_set(event);
 }
 
-void RoundReads::judge_set(const Op& answer) {
-  std::vector<Value>& added = added_[answer.key];
-  if (answer.type == OpType::kInvoke) promised_[answer.process] = added.size();
-  if (answer.type != OpType::kOk) return;
-  if (answer.f == "add") added.push_back(answer.value);
-  const Value::List* list = answer.value.as_list();
-  if (answer.f != "read" || list == nullptr) return;
+void RoundReads::judge_set(const Op& event) {
+  std::vector<Value>& added = added_[event.key];
+  if (event.type == OpType::kInvoke) open_[event.process] = {event.value, added.size()};
+  if (event.type != OpType::kOk) return;
+  const Request& request = open_[event.process];
+  if (event.f == "add") added.push_back(request.value);
+  const Value::List* list = event.value.as_list();
+  if (event.f != "read" || list == nullptr) return;
   const std::set<Value> read(list->begin(), list->end());
   const bool may_lag = plan_.system.promises_other() && plan_.system.level != "set-full-linearizable";
-  const auto promised = std::span(added).first(may_lag ? 0 : promised_[answer.process]);
+  const auto promised = std::span(added).first(may_lag ? 0 : request.added_before);
   saw_wrong_set_ = saw_wrong_set_ || read.size() < list->size() ||
                    !std::ranges::all_of(promised, [&](const Value& each) { return read.contains(each); });
 }

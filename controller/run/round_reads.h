@@ -28,7 +28,12 @@ class RoundReads : private ExaminerPart {
   [[nodiscard]] bool saw_wrong_set() const { return saw_wrong_set_; }
 
  private:
-  void judge_set(const Op& answer);
+  struct Request {
+    Value value;  ///< a client may answer an addition with anything
+    std::size_t added_before = 0;
+  };
+
+  void judge_set(const Op& event);
 
   const bool is_active_;
   Rng rng_;
@@ -36,7 +41,7 @@ class RoundReads : private ExaminerPart {
   std::map<NodeId, std::vector<Value>> unread_;
   MonotonicTime deadline_;
   std::map<Value, std::vector<Value>> added_;  ///< by key, in the order of their acknowledgements
-  std::map<ProcessId, std::size_t> promised_;  ///< how many of those preceded its open read
+  std::map<ProcessId, Request> open_;
   bool saw_wrong_set_ = false;
 };
 

@@ -69,8 +69,11 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
                                          (spans_.size() - 1) % count_ + 1));
       return false;
     case Stage::kGap:
-      if (now < stage_began_ + kRoundGap || examiner_.judge_round() == CommandWatch::Progress::kOpen)
+      if (now < stage_began_ + kRoundGap) return true;
+      if (examiner_.judge_round() == CommandWatch::Progress::kOpen) {
+        spans_.back().recovered = recorder_.since_start(now);  // Work in the background is part of it.
         return true;
+      }
       if (examiner_.judge_round() == CommandWatch::Progress::kSettled) return begin_next(now);
       output.notes.push_back(
           fmt::format("round {} has failed, so the load ends", (spans_.size() - 1) % count_ + 1));

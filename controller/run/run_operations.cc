@@ -221,7 +221,9 @@ void RunLoop::State::record(Op&& op) {
   if (!live) return;
   live->take(output->history.back());
   // Not before: the key's last invocation is this one. The end of a round reads old keys again.
-  for (const Value& key : rounds.empty() ? retired : std::vector<Value>()) live->retire(key);
+  if (rounds.empty() || !plan.stop_at_violation) {
+    for (const Value& key : retired) live->retire(key);
+  }
   if (!live->violation()) return;
   violation = live->violation();
   live.reset();

@@ -10,13 +10,11 @@ namespace {
 /// Of the time of the new trials, in percent.
 constexpr std::array<std::pair<Method, int>, 4> kShares = {
     {{Method::kAimed, 40}, {Method::kSequence, 25}, {Method::kFailover, 25}, {Method::kDense, 10}}};
-/// So that the first problem gets its plan at once.
-constexpr Duration kFirstShrinking = seconds(45);
+constexpr Duration kFirstShrinking = seconds(45);  ///< so that the first problem gets its plan at once
 constexpr int kCandidates = 16;
 constexpr int kRefusalsMax = 30;
 constexpr std::size_t kEventsPerRunMax = 600;
-/// A busy machine can spoil one.
-constexpr std::uint32_t kLongValueTriesMax = 2;
+constexpr std::uint32_t kLongValueTriesMax = 2;  ///< a busy machine can spoil one
 
 Duration likely_time_of(const Job& job, const Experience& experience) {
   Duration length;
@@ -177,7 +175,10 @@ void Planner::add(std::vector<Record> records) {
       ++long_value_tries_;
       takes_long_values_ = takes_long_values_ || record.verdict == report::RunVerdict::kValid;
     }
-    (record.job.explores ? exploring_ : shrinking_) += record.took;
+    // An earlier release may have spent far more on shrinking.
+    if (has_begun_) (record.job.explores ? exploring_ : shrinking_) += record.took;
+    if (has_begun_ && record.job.explores && !record.played.empty())
+      in_trials_ += record.load - record.played.front().began;
     std::erase_if(replays_,
                   [&](const Job& replay) { return !record.is_migrated && replay.key() == record.key; });
   }
@@ -188,18 +189,17 @@ bool Planner::is_in_shard(const Point& point) const {
   return stable_hash(point.name()) % scope_.shards == scope_.shard;
 }
 
-Planner::PointCount Planner::count_points() const {
+std::pair<std::uint64_t, std::uint64_t> Planner::count_points() const {
   std::map<std::string, bool> tried;
   for (const auto& [point, entry] : catalogue_.entries()) {
     const auto has_result = [](const auto& each) { return each.second.passed + each.second.failed > 0; };
     if (is_in_shard(point)) tried[point.name()] |= std::ranges::any_of(entry.tries, has_result);
   }
-  PointCount count{tried.size(), 0};
-  for (const auto& [name, is_tried] : tried) count.tried += is_tried ? 1 : 0;
-  return count;
+  return {std::ranges::count_if(tried, [](const auto& each) { return each.second; }), tried.size()};
 }
 
 Job Planner::next(const std::vector<Job>& running, Duration left) {
+  has_begun_ = true;
   std::optional<Job> job;
   if (!replays_.empty()) {
     job = std::move(replays_.back());
@@ -223,7 +223,8 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
   return *std::move(job);
 }
 
-/// Shrinking gets a fifth of the time, and half once every point was tried. The problems take turns.
+/// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets
+/// half once every point was tried. The problems take turns.
 std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) const {
   Duration spent = shrinking_;
   std::set<std::uint64_t> keys;
@@ -232,24 +233,30 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
     keys.insert(job.key());
     spent += likely_time_of(job, experience_);
   }
-  const PointCount points = count_points();
-  const bool is_explored = points.all > 0 && points.tried == points.all;
+  const auto [tried, points] = count_points();
+  const Duration beside_trials = std::clamp(in_trials_ * 8 / 5 - exploring_, exploring_ / 12, exploring_ / 4);
+  const Duration allowed = points > 0 && tried == points ? exploring_ : beside_trials;
   const Job* first = nullptr;
   std::size_t least = SIZE_MAX;
+  bool is_urgent = false;
   for (const Problem& problem : problems_) {
     for (const Route& route : problem.routes) {
       const Shrunk& shrunk = route.shrunk;
       // A plan that fails is worth its shrinking. One that has passed, or that nobody asks for, can wait.
-      const std::size_t turn = shrunk.keys.size() * (shrunk.has_repeated ? 1 : 3) +
-                               (&route == &problem.main() && !route.known ? 0 : 9);
+      const std::size_t turn =
+          shrunk.keys.size() * (shrunk.has_repeated ? 1 : 3) + (route.known                 ? 999
+                                                                : &route == &problem.main() ? 0
+                                                                                            : 9);
       if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
+      // Only its shrunk name can show that a failure is a known one.
+      is_urgent = !scope_.known.empty() && !route.known;
       least = turn;
     }
   }
   if (first == nullptr) return std::nullopt;
-  const bool has_time = spent < kFirstShrinking ||
-                        spent + likely_time_of(*first, experience_) <= exploring_ / (is_explored ? 1 : 4);
+  const bool has_time =
+      is_urgent || spent < kFirstShrinking || spent + likely_time_of(*first, experience_) <= allowed;
   return has_time ? std::optional(*first) : std::nullopt;
 }
 

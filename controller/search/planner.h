@@ -49,11 +49,8 @@ class Planner {
   [[nodiscard]] const Experience& experience() const { return experience_; }
   [[nodiscard]] const std::vector<Problem>& problems() const { return problems_; }
   [[nodiscard]] bool is_in_shard(const Point& point) const;
-  struct PointCount {
-    std::uint64_t all = 0;
-    std::uint64_t tried = 0;
-  };
-  [[nodiscard]] PointCount count_points() const;
+  /// Those that were tried, and all.
+  [[nodiscard]] std::pair<std::uint64_t, std::uint64_t> count_points() const;
 
  private:
   [[nodiscard]] std::optional<Job> next_shrinking(const std::vector<Job>& running) const;
@@ -68,9 +65,11 @@ class Planner {
   std::vector<Problem> problems_;
   std::uint64_t last_number_ = 0;
   std::uint64_t explorations_ = 0;
+  bool has_begun_ = false;
   bool takes_long_values_ = false;
   std::uint32_t long_value_tries_ = 0;
   Duration exploring_;
+  Duration in_trials_;  ///< its part of that
   Duration shrinking_;
 };
 

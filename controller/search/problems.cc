@@ -116,7 +116,14 @@ class RouteFinder {
       return each.known && each.cause.symptom == failure.symptom->name &&
              evidence_.are_alike(failure, each.shrunk.example, false);
     };
-    is_accepted_ = is_known(suspects, known_) || (!explores && std::ranges::any_of(routes_, names_it));
+    // Where the guilty round is not known, any from `since` on may be the cause.
+    std::vector<Cause> possible = suspects;
+    for (const Played& played : failure.earlier()) {
+      if (failure.symptom->kind == Kind::kAnswer &&
+          played.ended > failure.symptom->since.value_or(Duration()))
+        possible.emplace_back(failure.record->events_of(played), failure);
+    }
+    is_accepted_ = is_known(possible, known_) || (!explores && std::ranges::any_of(routes_, names_it));
     // A run that shrinks one failure may show another.
     Route* same = find([&](const Route& each) {
       if (!explores && each.keys.contains(failure.record->key) &&
@@ -130,25 +137,7 @@ class RouteFinder {
     same->symptoms.insert(failure.symptom->name);
   }
 
-  std::vector<Route> take() && {
-    // A failure that has no short plan yet may be due to a route that was found after it.
-    for (auto open = routes_.begin(); open != routes_.end();) {
-      const std::vector<Cause> suspects = suspects_of(open->shrunk.example);
-      const auto other = std::ranges::find_if(routes_, [&](const Route& each) {
-        return !open->shrunk.has_repeated && each.shrunk.has_repeated && each.known == open->known &&
-               std::ranges::any_of(suspects,
-                                   [&](const Cause& suspect) { return explains(each, suspect, catalogue_); });
-      });
-      if (other == routes_.end()) {
-        ++open;
-        continue;
-      }
-      other->failures += open->failures;
-      other->symptoms.merge(open->symptoms);
-      open = routes_.erase(open);
-    }
-    return std::move(routes_);
-  }
+  std::vector<Route> take() && { return std::move(routes_); }
 
  private:
   template <class Fits>
@@ -191,7 +180,8 @@ bool any_route(const std::vector<Problem>& problems, const Test& test) {
 
 std::string Route::repeat_text() const {
   const auto& [failed, runs] = shrunk.repeats;
-  if (shrunk.next) return shrunk.has_repeated ? "repeated, but not confirmed yet" : "not repeated yet";
+  if (shrunk.next && !shrunk.is_confirmed())
+    return shrunk.has_repeated ? "repeated, but not confirmed yet" : "not repeated yet";
   if (runs == 0)
     return failures == 1 ? "seen once" : fmt::format("seen {} times, but not repeated by its plan", failures);
   const std::string control =
@@ -276,7 +266,7 @@ bool repeats_problem(const Events& events, const std::string& workload, const st
     }
     const auto is_there = [&](const FaultEvent& needed) { return steps.contains(step_of(needed)); };
     return (route.shrunk.has_repeated && signature == signature_of(cause.events)) ||
-           (widely && route.failures > 1 && std::ranges::all_of(cause.events, is_there));
+           ((route.known || (widely && route.failures > 1)) && std::ranges::all_of(cause.events, is_there));
   });
 }
 

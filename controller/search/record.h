@@ -59,7 +59,7 @@ struct Symptom {
   std::optional<Duration> since = {};  ///< the first operation that it contradicts
   NodeId node = {};                    ///< that showed it
   std::string words = {};              ///< the last of a node that exited
-  bool has_rounds = false;             ///< `since` and `at` are those of the rounds that the verdict blames
+  bool has_rounds = false;  ///< the verdict has counted it, and blames the rounds from `since` to `at`
 };
 
 /// A checker that cannot tell two anomalies apart names both, as in "stale read or lost write".

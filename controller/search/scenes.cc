@@ -231,7 +231,8 @@ Events Composer::absence(const std::string& target) {
 }
 
 Events Composer::failover() {
-  const std::string target = repertoire_.has({"pause", "", "leader"}) ? "leader" : "one";
+  const std::string target =
+      std::ranges::count(repertoire_.requests, "leader", &FaultRequest::target) > 0 ? "leader" : "one";
   Events events = absence(target);
   if (events.empty()) return events;
   // The successor is lost too, while it may still be completing the work of the first.

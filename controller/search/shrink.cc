@@ -79,14 +79,16 @@ class Shrinker {
         std::clamp<std::int64_t>((length + once / 2).ns() / once.ns(), 1, kTimesMax));
   }
 
-  /// Null: that run is the next to be made, unless an earlier one is, or it is no valid plan.
+  /// Null: that run is the next to be made, unless an earlier one is, or it is no valid plan. Later steps
+  /// still look for their runs, because an earlier release may have taken other steps to them.
   const Record* find_run(const Events& events, std::uint32_t times, std::size_t number, bool may_run = true) {
-    if (result_.next) return nullptr;
     Job job = job_of(events, times);
-    for (const Record* record : evidence_.of(*result_.keys.insert(job.key()).first)) {
+    const std::uint64_t key = job.key();
+    if (!result_.next) result_.keys.insert(key);
+    for (const Record* record : evidence_.of(key)) {
       if (record != &record_ && number-- == 0) return record;
     }
-    if (may_run && check_plan(job.plan()).ok()) result_.next = std::move(job);
+    if (may_run && !result_.next && check_plan(job.plan()).ok()) result_.next = std::move(job);
     return nullptr;
   }
 
@@ -101,6 +103,8 @@ class Shrinker {
   bool adopt(const Events& events, std::uint32_t times, std::size_t number = 0, bool may_run = true) {
     const std::optional<Failure> failure = same_failure(find_run(events, times, number, may_run));
     if (!failure) return false;
+    result_.next.reset();
+    result_.keys.insert(failure->record->key);
     events_ = events;
     times_ = times;
     result_.example = *failure;

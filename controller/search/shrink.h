@@ -1,6 +1,6 @@
 #pragma once
 // Shrinks and confirms a failure on real processes. The state is nothing but the runs that have taken place:
-// each call goes through the same steps again, and stops at the first run that is missing. Pure.
+// each call goes through the same steps again, and asks for the first run that is missing. Pure.
 
 #include "controller/search/catalogue.h"
 #include "controller/search/cause.h"

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 namespace ordeal::search {
 namespace {
@@ -75,9 +76,7 @@ Summary summarise(const Planner& planner) {
     covered = std::max(begin, to);
     summary.time = summary.time + (*covered - begin);
   }
-  const Planner::PointCount points = planner.count_points();
-  summary.points = points.all;
-  summary.points_tried = points.tried;
+  std::tie(summary.points_tried, summary.points) = planner.count_points();
   summary.problems = planner.problems().size();
   for (const Problem& problem : planner.problems()) summary.known += problem.main().known ? 1 : 0;
   return summary;

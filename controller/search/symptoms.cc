@@ -4,6 +4,7 @@
 #include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/node_names.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 
@@ -58,16 +59,13 @@ struct SymptomFinder {
     }
   }
 
-  [[nodiscard]] bool has(const Symptom& symptom) const {
-    return std::ranges::any_of(symptoms, [&](const Symptom& each) {
-      return each.kind == symptom.kind && are_like_names(each.name, symptom.name) &&
-             each.words == symptom.words;
-    });
-  }
-
-  void add(Symptom symptom, bool even_again = false) {
+  void add(Symptom symptom) {
+    const auto is_same = [&](const Symptom& each) {
+      return each.kind == symptom.kind && each.name == symptom.name && each.words == symptom.words &&
+             (each.since == symptom.since || (!each.has_rounds && !symptom.has_rounds));
+    };
     symptom.says = report::with_node_names(symptom.says, result.info.node_names);
-    if (even_again || !has(symptom)) symptoms.push_back(std::move(symptom));
+    if (std::ranges::none_of(symptoms, is_same)) symptoms.push_back(std::move(symptom));
   }
 
   void add_crash(const NodeEnd& end) {
@@ -90,7 +88,6 @@ struct SymptomFinder {
     const Duration at = headline.time ? *headline.time - load_start : record.load;
     const std::string name = headline.kind.empty() ? "violation" : headline.kind;
     Symptom symptom{kind, name, headline.text, at, {}, headline.node};
-    if (has(symptom)) return;
     for (const std::size_t position : headline.operations) {
       if (position < history.size() && kind == Kind::kAnswer)
         symptom.since = std::min(symptom.since.value_or(at), history.time(position) - load_start);
@@ -98,14 +95,14 @@ struct SymptomFinder {
     // Where the checker does not say which operation was first, any trial may be to blame.
     if (kind != Kind::kOutage && headline.operations.size() < 2 && at >= record.load)
       symptom.since = symptom.since.value_or(Duration());
-    if (kind == Kind::kAnswer && !finding.witnesses.empty())
-      add_by_rounds(finding.witnesses.at(headline.witness.value_or(0)).anomaly, symptom);
-    add(std::move(symptom));
+    const bool is_placed = kind == Kind::kAnswer && !finding.witnesses.empty() &&
+                           add_by_rounds(finding.witnesses.at(headline.witness.value_or(0)).anomaly, symptom);
+    if (!is_placed) add(std::move(symptom));
   }
 
-  /// One symptom for each round that the verdict blames for such an anomaly. If it is sure of none, one for
-  /// the first range of rounds.
-  void add_by_rounds(const std::string& code, const Symptom& told) {
+  /// One symptom for each round that the verdict blames for such an anomaly, and for each range of rounds
+  /// without such a one. False: `told` is not among them.
+  bool add_by_rounds(const std::string& code, const Symptom& told) {
     const std::vector<report::RoundResult>& rounds = result.verdict.rounds;
     const Duration at = told.at + load_start;
     std::vector<report::RoundAnomaly> found;
@@ -116,18 +113,25 @@ struct SymptomFinder {
                (each.exact || (at >= round.began && at <= round.ended));
       });
     }
-    const auto is_wide = [](const report::RoundAnomaly& each) { return each.first_round < each.last_round; };
-    if (!std::ranges::all_of(found, is_wide)) std::erase_if(found, is_wide);
+    std::uint32_t covered = 0;
     for (const report::RoundAnomaly& each : found) {
       const report::RoundResult& round = rounds.at(each.last_round - 1);
+      const bool is_wide = each.first_round < each.last_round;
+      const auto is_within = [&](const auto& other) {
+        return other.first_round == other.last_round && other.last_round == each.last_round;
+      };
+      if (is_wide && (each.first_round <= covered || std::ranges::any_of(found, is_within))) continue;
+      covered = each.last_round;
       Symptom symptom = told;
-      symptom.has_rounds = true;
+      symptom.has_rounds = each.exact;
       symptom.since = rounds.at(each.first_round - 1).began - load_start;
       symptom.at = std::min(each.exact ? round.healed : at, round.ended - milliseconds(1)) - load_start;
-      if (found.size() > 1 && !is_wide(each))
+      if (found.size() > 1 && !is_wide)
         symptom.says = fmt::format("In round {} ({}), {}.", round.number, round.fault, round.why);
-      add(std::move(symptom), /*even_again=*/!is_wide(each));
+      add(std::move(symptom));
     }
+    // A write that was made before the first fault may still be its victim, but a wrong answer is not.
+    return !found.empty() && (at >= rounds.front().began || counts_marks(record.job.base));
   }
 
   const campaign::RunResult& result;

@@ -2,19 +2,17 @@
 version: 1
 name: minio
 nodes: 4
-options:
-  cas: ["no", "yes"]  # With yes, a compare-and-set is a conditional PUT, which also succeeds on an absent object.
-lists: {drives: {each: "http://{{host}}:9000/run/data/drive", between: " "}}
+lists: {drives: {each: "http://{{host}}:9000{{shared}}/{{name}}/drive", between: " "}}
 needs: {minio: micromamba install -c conda-forge minio-server, python3: apt-get install python3}
 node:
   environment: {MINIO_ROOT_USER: ordeal, MINIO_ROOT_PASSWORD: only-for-tests, MINIO_UPDATE: "off", MINIO_BROWSER: "off",
                 MINIO_CALLHOME_ENABLE: "off", MINIO_CI_CD: "1", HOME: "{{data}}", MINIO_VOLUMES: "{{drives}}"}
-  # All nodes need the same list of drives, but {{data}} differs. Each node has a /run of its own.
-  before_first_start: [{run: 'mkdir -p {{data}}/drive && ln -sfn {{data}} /run/data'}]
+  # All nodes need the same list of drives, but only its own node knows {{data}}.
+  before_first_start: [{run: [mkdir, -p, "{{data}}/drive"]}, {run: [ln, -sfn, "{{data}}", "{{shared}}/{{name}}"]}]
   processes:
     minio: [minio, server, --address, "{{ip}}:9000"]
   version: [minio, --version]
-client: [python3, client.py, "{{cas}}"]
+client: [python3, client.py]
 ready_check: true
 workloads: {register: linearizable}
 plan:

@@ -1,7 +1,7 @@
 ordeal_test(search_test SOURCES parts_test.cc planner_test.cc DEPS ordeal::search fmt::fmt)
 if(ORDEAL_ROCKSDB)
   set(script python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/search_test.py)
-  add_test(NAME search_run_test COMMAND ${script} FileCalls KilledSearch)
+  add_test(NAME search_run_test COMMAND ${script} FileCalls KilledSearch JudgedRounds)
   set_tests_properties(search_run_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
   add_test(NAME search_short_test COMMAND ${script} ShortSearch)

@@ -362,6 +362,20 @@ TEST(SearchPlanner, AKnownProblemHidesNoOtherFault) {
   }
 }
 
+TEST(SearchPlanner, AFailureIsKnownOnlyIfEachRoundThatItMayComeFromIs) {
+  for (const std::size_t first : {0U, 4U}) {
+    Scope scope = imagined_scope();
+    scope.known = {"kill"};
+    Planner planner(scope, {});
+    Record record = imagine(job_of({kKill, kKill, kPause, kKill, kKill}), kNoBug);
+    Symptom lost = answer("lost write");
+    lost.since = record.played[first].began;
+    fail(record, lost);
+    planner.add({record});
+    EXPECT_EQ(summarise(planner).known, first == 0 ? 0U : 1U);
+  }
+}
+
 TEST(SearchPlanner, WhatNeedsNoFaultHidesNoOtherProblem) {
   Planner planner(imagined_scope(), {});
   explore(planner, 60, [](const Job& job) {

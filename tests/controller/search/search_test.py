@@ -15,6 +15,7 @@ import unittest
 
 TOY = pathlib.Path(__file__).resolve().parents[2] / "tester" / "toy"
 PANTRY = pathlib.Path(__file__).resolve().parents[3] / "systems" / "pantry"
+TWO_ANOMALIES = pathlib.Path(__file__).resolve().parent / "two-anomalies"
 EMPTIED = {"when": "file-call", "call": "write", "file": "log", "follows": "create log", "at": "500ms"}
 KILL = {"for": "100ms", "fault": "kill", "target": "that-node"}
 
@@ -216,7 +217,26 @@ class ShortSearch(Search):
         self.ordeal(0, "run", "--plan", str(plan), "--set", "flush=always")
 
 
+class JudgedRounds(ProgramTest):
+    def play(self, code, **keys):
+        events = [{"round": 1, "at": "0s", "for": "100ms", "fault": "kill", "target": "one"}]
+        self.run_plan(code, [], time_limit="60s", stop_at_violation=True,
+                      faults={"events": events, "repeat": 3}, **keys)
+        return len(json.loads((self.latest / "run.json").read_text())["rounds"])
+
+    def test_a_wrong_set_ends_the_load_after_its_round(self):
+        self.assertEqual(self.play(1, system={"folder": str(TWO_ANOMALIES)}), 1)
+
+    def test_a_right_set_plays_all_rounds_whatever_its_additions_return(self):
+        self.assertEqual(self.play(0, system={"folder": str(TWO_ANOMALIES), "bugs": "off"}), 3)
+
+
 class LongSearch(Search):
+    def test_a_known_anomaly_hides_no_other_of_the_same_run(self):
+        output = self.ordeal(1, "search", "--system", TWO_ANOMALIES, "--for", "1s", "--rate", "30")
+        self.assertRegex(output, r"Known: .* a duplicate")
+        self.assertRegex(output, r"(?m)^\d\. Killing .* a lost write")
+
     def test_its_shards_give_one_page(self):
         shards = [self.start(*self.arguments("in-place", "3m"), "--shard", f"{i}/2", "--store", f"shard{i}")
                   for i in (1, 2)]
