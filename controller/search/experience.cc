@@ -105,13 +105,14 @@ void Experience::add_played(const Record& record, const Played& played) {
 }
 
 Timing Experience::timing() const {
-  const auto median = [](const std::vector<Duration>& sorted, Duration otherwise) {
-    return sorted.empty() ? otherwise : rounded(sorted[sorted.size() / 2].seconds());
+  // The lower quartile, because a busy machine only adds time, and longer faults would make it no idler.
+  const auto usual = [](const std::vector<Duration>& sorted, Duration otherwise) {
+    return sorted.empty() ? otherwise : rounded(sorted[sorted.size() / 4].seconds());
   };
   // Without elections, a fault only has to outlast the timeouts of requests.
   const Duration pace =
-      std::clamp(median(restarts_, seconds(2)), milliseconds(700), seconds(has_leader_ ? 12 : 3));
-  return {pace, median(recoveries_, pace) + milliseconds(400)};
+      std::clamp(usual(restarts_, seconds(2)), milliseconds(700), seconds(has_leader_ ? 12 : 3));
+  return {pace, usual(recoveries_, pace) + milliseconds(700)};
 }
 
 Duration Experience::patience() const {

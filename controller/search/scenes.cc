@@ -136,9 +136,7 @@ Duration Composer::draw_length(const FaultRequest& request) {
     case Part::kSilence: {
       // Bugs need short faults too, and a node that is away for long has much to catch up on.
       if (rng_.chance(1, 6)) return rounded(0.1 + pace * rng_.unit());
-      // One draw for each statement, because compilers evaluate operands in different orders.
-      const Duration longer = rng_.chance(1, 6) ? seconds(3) : Duration();
-      return timing_.draw_absence(rng_) + longer;
+      return rng_.chance(1, 6) ? rounded(pace + 3) : timing_.draw_absence(rng_);
     }
     case Part::kCondition:
       break;
