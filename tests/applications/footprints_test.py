@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from shop import NO_FAULTS, ORDEAL, ROOT, disagreements, shell
+from shop import NO_FAULTS, ORDEAL, ROOT, disagreements
 
 HERE = Path(__file__).resolve().parent
 KILL_WORKER = """\
