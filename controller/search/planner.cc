@@ -24,7 +24,7 @@ Duration likely_time_of(const Job& job, const Experience& experience) {
 }
 
 /// Swarm testing: a bug that one kind of fault shows at once cannot end the runs that lack this kind.
-Repertoire draw_swarm(Repertoire all, bool restarts, Rng& rng) {
+Repertoire draw_swarm(const Repertoire& all, bool restarts, Rng& rng) {
   std::map<std::string, bool> kinds;
   for (const FaultRequest& request : all.requests) kinds.try_emplace(request.fault, rng.chance(2, 3));
   Repertoire swarm = all;
