@@ -4,7 +4,6 @@
 #include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/node_names.h"
-#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 
@@ -96,13 +95,14 @@ struct SymptomFinder {
     if (kind != Kind::kOutage && headline.operations.size() < 2 && at >= record.load)
       symptom.since = symptom.since.value_or(Duration());
     const bool is_placed = kind == Kind::kAnswer && !finding.witnesses.empty() &&
-                           add_by_rounds(finding.witnesses.at(headline.witness.value_or(0)).anomaly, symptom);
+                           add_by_rounds(finding, headline.witness.value_or(0), symptom);
     if (!is_placed) add(std::move(symptom));
   }
 
   /// One symptom for each round that the verdict blames for such an anomaly, and for each range of rounds
   /// without such a one. False: `told` is not among them.
-  bool add_by_rounds(const std::string& code, const Symptom& told) {
+  bool add_by_rounds(const Finding& finding, std::size_t witness, const Symptom& told) {
+    const std::string& code = finding.witnesses.at(witness).anomaly;
     const std::vector<report::RoundResult>& rounds = result.verdict.rounds;
     const Duration at = told.at + load_start;
     std::vector<report::RoundAnomaly> found;
@@ -131,7 +131,7 @@ struct SymptomFinder {
       add(std::move(symptom));
     }
     // A write that was made before the first fault may still be its victim, but a wrong answer is not.
-    return !found.empty() && (at >= rounds.front().began || counts_marks(record.job.base));
+    return !found.empty() && (at >= rounds.front().began || finding.checker == "footprints");
   }
 
   const campaign::RunResult& result;
