@@ -53,8 +53,9 @@ class Application(unittest.TestCase):
             self.assertFalse(file.is_file() and password.encode() in file.read_bytes(), file)
 
     def check_lost_job_is_found(self, **variables):
-        # At this speed, the worker always holds a job.
-        finding = self.run_system(1, KILL_WORKER, MODE="lossy", WORK_SECONDS="0.3", **variables)
+        # Requests come at random times, so only a worker that is far behind surely holds a job.
+        plan = KILL_WORKER.replace("rate: 4", "rate: 9").replace("time_limit: 4s", "time_limit: 3s")
+        finding = self.run_system(1, plan, MODE="lossy", WORK_SECONDS="0.3", **variables)
         self.assertEqual(finding["anomaly"], "half-done", self.said)
         right, wrong = finding["details"]["examples"]
         self.assertEqual((right["counts"]["tickets"], right["counts"]["re'ceipts"]), (1, 1))
