@@ -79,7 +79,8 @@ void Catalogue::add(const Record& record) {
       add_try(record, played, place);
   }
   const double rate = std::max(record.job.base.load.rate, 1U);
-  rate_ = std::max(rate_, rate);
+  if (record.job.trials.empty() || record.job.trials.back().method != Method::kDense)
+    rate_ = std::max(rate_, rate);
   for (const Watch watch : watches) steady_[watch] += steady.seconds() * rate;
 }
 

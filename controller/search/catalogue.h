@@ -75,7 +75,7 @@ class Catalogue {
   /// The next two count only the runs that could have seen such a point.
   std::map<std::pair<Watch, std::string>, std::uint32_t> plays_;  ///< by the signature of the faults
   std::map<Watch, double> steady_;  ///< the operations before the first fault of a trial
-  double rate_ = 1;                 ///< the highest of any run
+  double rate_ = 1;                 ///< the highest of any run but the dense ones
   Duration took_;
   std::uint32_t nodes_ = 1;
 };

@@ -1,5 +1,6 @@
 #include "controller/search/folder.h"
 
+#include "controller/campaign/plan_file.h"
 #include "controller/plan/expectations.h"
 #include "controller/store/store.h"
 #include "os/files.h"
@@ -107,7 +108,8 @@ Status Folder::write_problems(const std::vector<Problem>& problems) const {
       plan.name = "problem-" + file.stem().string();
       // One whole pass is enough to prove something.
       plan.expect_faults = faults_expected(plan) / plan.rounds_repeat;
-      Status status = os::replace_file(*written.insert(file).first, print_plan(plan), os::Durable::kNo);
+      Status status = os::replace_file(*written.insert(file).first,
+                                       campaign::print_plan_in(file.parent_path(), plan), os::Durable::kNo);
       if (status.ok())
         status = os::replace_file(*written.insert(file.replace_extension(".json")).first,
                                   print_record(record), os::Durable::kNo);

@@ -1,10 +1,6 @@
 #include "controller/search/pacer.h"
 
-#include <sched.h>
-
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 namespace ordeal::search {
 namespace {
@@ -16,27 +12,6 @@ constexpr Duration kMeasurement = seconds(4);
 
 }  // namespace
 
-ProcessorTime read_processor_time() {
-  cpu_set_t usable;
-  const bool is_limited = ::sched_getaffinity(0, sizeof usable, &usable) == 0;
-  ProcessorTime time;
-  std::ifstream stat("/proc/stat");
-  for (std::string line; std::getline(stat, line);) {
-    if (!line.starts_with("cpu") || line.starts_with("cpu ")) continue;
-    std::istringstream words(line.substr(3));
-    std::size_t number = 0;
-    if (!(words >> number) || (is_limited && (number >= CPU_SETSIZE || !CPU_ISSET(number, &usable))))
-      continue;
-    // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
-    std::uint64_t ticks = 0;
-    for (int column = 0; column < 8 && words >> ticks; ++column) {
-      time.all += ticks;
-      if (column != 3 && column != 4) time.busy += ticks;
-    }
-  }
-  return time;
-}
-
 Pacer::Pacer(std::uint32_t jobs, std::uint32_t cores, std::uint64_t memory_bytes)
     : is_fixed_(jobs > 0),
       jobs_max_(static_cast<double>(std::clamp<std::uint64_t>(
@@ -44,7 +19,7 @@ Pacer::Pacer(std::uint32_t jobs, std::uint32_t cores, std::uint64_t memory_bytes
           64))),
       target_(is_fixed_ ? jobs : std::clamp<double>(cores, 1, jobs_max_)) {}
 
-void Pacer::observe(MonotonicTime now, std::size_t running, ProcessorTime used) {
+void Pacer::observe(MonotonicTime now, std::size_t running, report::ProcessorTime used) {
   running_sum_ += static_cast<double>(running);
   ++looks_;
   if (is_fixed_ || (since_ && now < *since_ + kMeasurement)) return;

@@ -2,7 +2,7 @@
 // Decides how many runs go on side by side. Runs mostly wait, so a core can serve several. A starved node
 // misses its timeouts, though, and its run is then no fair test.
 
-#include "common/time.h"
+#include "controller/store/machine.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -10,20 +10,13 @@
 
 namespace ordeal::search {
 
-/// What the processors that this process may use have done since the machine started.
-struct ProcessorTime {
-  std::uint64_t busy = 0;
-  std::uint64_t all = 0;
-};
-[[nodiscard]] ProcessorTime read_processor_time();
-
 class Pacer {
  public:
   /// `jobs` 0: as many as the machine has room for.
   Pacer(std::uint32_t jobs, std::uint32_t cores, std::uint64_t memory_bytes);
 
   /// To be told a few times a second.
-  void observe(MonotonicTime now, std::size_t running, ProcessorTime used);
+  void observe(MonotonicTime now, std::size_t running, report::ProcessorTime used);
   /// The controller of a run was late.
   void starved() { target_ = is_fixed_ ? target_ : std::max(1.0, target_ - 1); }
   [[nodiscard]] std::uint32_t jobs() const { return static_cast<std::uint32_t>(target_); }
@@ -33,7 +26,7 @@ class Pacer {
   const double jobs_max_;
   double target_;
   std::optional<MonotonicTime> since_;  ///< the start of the present measurement
-  ProcessorTime before_;
+  report::ProcessorTime before_;
   double running_sum_ = 0;
   double looks_ = 0;
 };

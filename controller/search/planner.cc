@@ -9,7 +9,7 @@ namespace {
 
 /// Of the time of the new trials, in percent.
 constexpr std::array<std::pair<Method, int>, 4> kShares = {
-    {{Method::kAimed, 40}, {Method::kSequence, 25}, {Method::kFailover, 25}, {Method::kDense, 10}}};
+    {{Method::kAimed, 40}, {Method::kSequence, 20}, {Method::kFailover, 25}, {Method::kDense, 15}}};
 constexpr Duration kFirstShrinking = seconds(45);  ///< so that the first problem gets its plan at once
 constexpr int kCandidates = 16;
 constexpr int kRefusalsMax = 30;
@@ -46,7 +46,7 @@ class RunComposer {
         job_(job),
         rng_(rng),
         watches_{
-            {Watch::kAlways, true}, {Watch::kSends, rng.chance(1, 4)}, {Watch::kReads, rng.chance(1, 6)}},
+            {Watch::kAlways, true}, {Watch::kSends, rng.chance(1, 4)}, {Watch::kReads, rng.chance(1, 4)}},
         shuns_(rng.chance(2, 3)),
         roles_(roles_in_use(job.base)),
         timing_(experience_.timing()),
@@ -308,7 +308,15 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
   RunComposer composer(*this, scope_, job, running, restarts, rng);
   composer.add_scenes(length / 2);
   // The load takes most of the processors' time, and only some points need many writes.
-  if (job.trials.empty() && scope_.low_rate > 0 && rng.chance(aims ? 2 : 4, 5)) composer.lower_rate();
+  const bool is_dense = !methods.empty() && methods.front() == Method::kDense;
+  const bool varies_rate = job.trials.empty() && scope_.low_rate > 0;
+  if (varies_rate && !is_dense && rng.chance(aims ? 3 : 4, 5)) composer.lower_rate();
+  // Random faults meet such a point only if it comes often.
+  const auto needs_writes = [&](const auto& each) {
+    return catalogue_.is_periodic(each.first) && !catalogue_.is_common(each.first);
+  };
+  if (varies_rate && is_dense && std::ranges::any_of(catalogue_.entries(), needs_writes))
+    job.base.load.rate *= 3;
   for (const Method method : methods) composer.fill(method, length);
   return job;
 }

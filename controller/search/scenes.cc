@@ -142,7 +142,8 @@ Duration Composer::draw_length(const FaultRequest& request) {
       break;
   }
   const bool may_exit = fault_traits(request.fault).shape(request.shape).may_restart_node();
-  return may_exit ? milliseconds(600) : rounded(std::min(pace, 3.0) * (1 + rng_.unit()));
+  return may_exit && request.shape != "short-write" ? milliseconds(600)
+                                                    : rounded(std::min(pace, 3.0) * (1 + rng_.unit()));
 }
 
 std::optional<FaultEvent> Composer::draw(const std::function<bool(const FaultRequest&)>& fits) {
@@ -242,11 +243,13 @@ Events Composer::failover() {
     }
   }
   // A slow network widens every race, and a wrong clock or a lost reply tests what the old leader believes.
+  const bool extends_lease = rng_.chance(1, 4);
   std::optional<FaultEvent> condition = draw([&](const FaultRequest& request) {
+    if (extends_lease) return effects_of(request).contains("clock behind") && request.target == target;
     return part_of(request) == Part::kCondition && !stands_alone(request) &&
            (request.target == target || request.target == "all");
   });
-  if (FaultRequest slow{"packets", "delay", "all"}; repertoire_.has(slow) && rng_.chance(1, 3)) {
+  if (FaultRequest slow{"packets", "delay", "all"}; repertoire_.has(slow) && rng_.chance(1, 4)) {
     slow.figures["delay"] = milliseconds(rng_.between(1, 4) * 10).ns();
     condition = timed({}, {}, slow);
   }
@@ -265,8 +268,14 @@ Events Composer::dense() {
   Events events;
   for (int lane = 0; lane < 3; ++lane) {
     for (double at = length / 3 * rng_.unit(); at < length;) {
-      std::optional<FaultEvent> event = draw([](const FaultRequest&) { return true; });
-      if (!event) return events;
+      // A wrong clock or a short write harms only at rare moments, and every node has some. Only a restart
+      // may show the harm.
+      std::optional<FaultEvent> event = draw([&](const FaultRequest& request) {
+        const bool is_quiet = request.fault == "clock" || request.shape == "short-write";
+        return lane == 0 ? is_quiet && request.target == "all"
+                         : lane == 2 || part_of(request) != Part::kCondition;
+      });
+      if (!event) break;
       event->at = rounded(at);
       at += event->length.seconds() + 0.3 + length / 3 * rng_.unit();
       if (!clashes(events, *event)) events.push_back(*std::move(event));

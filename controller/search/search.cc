@@ -58,7 +58,7 @@ class Search {
     for (bool goes_on = true; goes_on || !workers_.empty(); ::poll(nullptr, 0, kLookEveryMs)) {
       const MonotonicTime now = os::monotonic_now();
       goes_on = status.ok() && now - began < options_.length && !campaign::interrupted();
-      pacer_.observe(now, workers_.size(), read_processor_time());
+      pacer_.observe(now, workers_.size(), report::read_processor_time());
       if (goes_on && workers_.size() < pacer_.jobs() && now >= next_start) {
         status = start_worker(options_.length - (now - began));
         next_start = now + kStartsApart;
@@ -105,8 +105,7 @@ class Search {
     base.expect_recovery = job.base.expect_recovery;
     base.time_limit = job.base.time_limit;
     if (job.base.load.concurrency == setting_.scope.crowd) base.load.concurrency = setting_.scope.crowd;
-    if (setting_.scope.low_rate > 0 && job.base.load.rate == setting_.scope.low_rate)
-      base.load.rate = setting_.scope.low_rate;
+    if (setting_.scope.low_rate > 0) base.load.rate = job.base.load.rate;
     base.workload.value_size = job.base.workload.value_size;
     base.stop_at_violation = job.base.stop_at_violation;
     return base;

@@ -31,8 +31,12 @@ bool follows_restart(const Events& events, std::size_t place) {
 
 class Shrinker {
  public:
-  Shrinker(const Failure& failure, const Evidence& evidence)
-      : failure_(failure), record_(*failure.record), evidence_(evidence), earlier_(failure.earlier()) {
+  Shrinker(const Failure& failure, const Evidence& evidence, Effort effort)
+      : failure_(failure),
+        record_(*failure.record),
+        evidence_(evidence),
+        effort_(effort),
+        earlier_(failure.earlier()) {
     result_.example = failure;
     if (earlier_.empty()) without_faults_ += seconds(failure_.symptom->at.ms() / 1000);
     for (const Played& played : earlier_) {
@@ -75,8 +79,8 @@ class Shrinker {
 
   [[nodiscard]] std::uint32_t times_in(Duration length, const Events& events) const {
     const Duration once = std::max(likely_length_of(events, recovery_), kBrief);
-    return static_cast<std::uint32_t>(
-        std::clamp<std::int64_t>((length + once / 2).ns() / once.ns(), 1, kTimesMax));
+    return static_cast<std::uint32_t>(std::clamp<std::int64_t>(
+        (length * effort_.lengths + once / 2).ns() / once.ns(), 1, kTimesMax * effort_.lengths));
   }
 
   /// Null: that run is the next to be made, unless an earlier one is, or it is no valid plan. Later steps
@@ -248,7 +252,7 @@ class Shrinker {
       const std::uint32_t times =
           without_faults_ > kShortRun ? std::max(times_, times_in(without_faults_, shorter)) : times_;
       result_.control = count(shorter, times, 0, 1, 1, /*confirms=*/false);
-      if (result_.control.failed == 0 || !adopt(shorter, times)) return;
+      if (result_.control.failed == 0 || !(adopt(shorter, times) || adopt(shorter, times, 1, false))) return;
       result_.control = {};
       result_.repeats = {};
     }
@@ -260,7 +264,7 @@ class Shrinker {
     const bool may_grow = !events_.empty() && more > times_;
     result_.repeats =
         count(events_, times_, runs_used_, kFailuresWanted, may_grow ? 2 : kConfirmationsMax - 1, true);
-    if (!may_grow || result_.next || result_.repeats.failed == kFailuresWanted) return;
+    if (!may_grow || result_.next || result_.repeats.failed >= kFailuresWanted) return;
     times_ = more;
     result_.repeats = count(events_, times_, 0, kFailuresWanted, kConfirmationsMax - 1, true);
   }
@@ -272,8 +276,9 @@ class Shrinker {
                                     events.size());
     };
     Repeats repeats;
-    for (std::size_t number = first; number < first + kCountedRunsMax; ++number) {
-      if (repeats.failed == failures_max || repeats.runs - repeats.failed == passes_max) break;
+    for (std::size_t number = first; number < first + kCountedRunsMax + effort_.runs; ++number) {
+      const bool is_enough = repeats.failed >= failures_max || repeats.runs - repeats.failed >= passes_max;
+      if (is_enough && repeats.runs >= effort_.runs / (confirms ? 1 : 2)) break;
       const Record* record = find_run(events, times, number);
       if (record == nullptr) break;
       const std::optional<Failure> failure = same_failure(record, confirms);
@@ -290,6 +295,7 @@ class Shrinker {
   const Failure failure_;
   const Record& record_;
   const Evidence& evidence_;
+  const Effort effort_;
   const std::vector<Played> earlier_;
   Duration recovery_ = seconds(1);  ///< as in that run, because a job must not change with later ones
   Events events_;                   ///< the fewest that have failed
@@ -330,8 +336,8 @@ bool Evidence::are_alike(const Failure& one, const Failure& other, bool loosely)
   return loosely || are_like_names(name, other_name);
 }
 
-Shrunk shrink(const Failure& failure, const Evidence& evidence) {
-  return Shrinker(failure, evidence).run();
+Shrunk shrink(const Failure& failure, const Evidence& evidence, Effort effort) {
+  return Shrinker(failure, evidence, effort).run();
 }
 
 }  // namespace ordeal::search

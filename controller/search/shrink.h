@@ -60,7 +60,13 @@ struct Shrunk {
   }
 };
 
+/// A search has other things to do, and spends the least.
+struct Effort {
+  std::int64_t lengths = 1;  ///< a run plays its faults this many times as long
+  std::uint32_t runs = 0;    ///< the least that the failure rate counts. The control gets half as many
+};
+
 /// The records must outlive the result.
-[[nodiscard]] Shrunk shrink(const Failure& failure, const Evidence& evidence);
+[[nodiscard]] Shrunk shrink(const Failure& failure, const Evidence& evidence, Effort effort = {});
 
 }  // namespace ordeal::search

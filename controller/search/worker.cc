@@ -74,7 +74,6 @@ std::uint64_t hash_of_shape(const std::string& shape) {
   return stable_hash(shape) >> 12U;  // JSON keeps it exactly.
 }
 
-/// Notes when each log had which size, because their lines have no common form of time.
 class RunWatcher final : public campaign::Observer {
  public:
   explicit RunWatcher(std::atomic<std::uint64_t>& faults) : faults_(faults) {}
@@ -84,9 +83,6 @@ class RunWatcher final : public campaign::Observer {
   }
   void progress(const RunProgress& progress) override {
     faults_ += progress.faults_verified - std::exchange(counted_, progress.faults_verified);
-    if (progress.phase > RunPhase::kLoad) return;
-    for (const auto& [file, size] : campaign::log_sizes(folder))
-      sizes_[file].try_emplace(size, progress.elapsed);
   }
   /// What a run leaves behind would pile up unseen during a night.
   void note(campaign::NoteKind kind, const std::string& text) override {
@@ -94,20 +90,11 @@ class RunWatcher final : public campaign::Observer {
       std::fprintf(stderr, "ordeal search: %s\n", printable(text).c_str());
   }
 
-  /// None: it was written after the load.
-  [[nodiscard]] std::optional<Duration> time_of(const campaign::LogLine& line) const {
-    const auto sizes = sizes_.find(line.file);
-    if (sizes == sizes_.end()) return std::nullopt;
-    const auto larger = sizes->second.upper_bound(line.offset);
-    return larger == sizes->second.end() ? std::nullopt : std::optional(larger->second);
-  }
-
   std::filesystem::path folder;
 
  private:
   std::atomic<std::uint64_t>& faults_;
   std::uint64_t counted_ = 0;
-  std::map<std::filesystem::path, std::map<std::uint64_t, Duration>> sizes_;
 };
 
 class ResultReader {
@@ -115,7 +102,9 @@ class ResultReader {
   ResultReader(const campaign::RunResult& result, const Planner& planner, Record& record)
       : result_(result), planner_(planner), record_(record) {}
 
-  void read(const RunWatcher& watcher) {
+  void read() {
+    record_.roles = roles_in_use(record_.job.base);
+    record_.node_names = record_.job.base.system.node_names;
     const bool is_excused = result_.beyond_promise && result_.verdict.verdict == report::RunVerdict::kInvalid;
     record_.verdict = verdict::judge_answers(result_.verdict, is_excused);
     if (!record_.is_decided() || !result_.verdict.vacuous.empty()) record_.says = why_no_proof(result_);
@@ -123,14 +112,14 @@ class ResultReader {
     if (load != nullptr) {
       start_ = load->from;
       record_.load = load->to - load->from;
-      read_played();
+      if (!record_.job.trials.empty()) read_played();
     }
     record_.had_leader = !result_.info.leaders.empty();
     record_.was_starved = result_.driver && result_.driver->wake.p99 > kLatenessMax;
     record_.restarts = restarts_of(result_.history, record_.job.base.nodes);
     for (const report::ComponentInfo& each : result_.info.components)
       record_.dependencies[each.name] = each.connects_to;
-    read_shapes(watcher);
+    read_shapes();
     if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_);
     if (!record_.job.explores) return;
     // Ignored: without the list, the run only reveals no points.
@@ -180,13 +169,14 @@ class ResultReader {
            std::ranges::none_of(result_.verdict.vacuous, voids_it);
   }
 
-  void read_shapes(const RunWatcher& watcher) {
+  void read_shapes() {
     std::vector<campaign::LogLine> lines =
-        campaign::read_log_lines(result_.directory, result_.info.node_names);
+        campaign::read_log_lines(env::RunFolders{result_.directory, ""}.logs(), result_.info.node_names);
     campaign::rank_log_lines(lines, result_.history);
     std::set<std::uint64_t> seen;
     for (const campaign::LogLine& line : lines) {
-      const OddLine odd{line.quote, hash_of_shape(line.shape), watcher.time_of(line).value_or(record_.load)};
+      const OddLine odd{line.quote, hash_of_shape(line.shape),
+                        line.at ? std::min(*line.at - start_, record_.load) : record_.load};
       if (planner_.experience().is_usual(odd.shape) || seen.size() == kShapesMax) continue;
       if (seen.insert(odd.shape).second && record_.failed() && record_.odd_lines.size() < kOddLinesMax)
         record_.odd_lines.push_back(odd);
@@ -257,6 +247,10 @@ class ResultReader {
 
 }  // namespace
 
+void read_result(const campaign::RunResult& result, const Planner& planner, Record& record) {
+  ResultReader(result, planner, record).read();
+}
+
 Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesystem::path& folder,
                const Planner& planner, std::atomic<std::uint64_t>& faults) {
   const MonotonicTime began = os::monotonic_now();
@@ -264,12 +258,10 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
   run.plan.seed = job.number;
   Record record;
   record.job = job;
-  record.roles = roles_in_use(job.base);
-  record.node_names = job.base.system.node_names;
   RunWatcher watcher(faults);
   const Result<campaign::RunResult> result = campaign::run_campaign(std::move(run), watcher);
   if (result.ok()) {
-    ResultReader(*result, planner, record).read(watcher);
+    read_result(*result, planner, record);
   } else {
     record.says = result.error().message;
   }

@@ -9,6 +9,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <fstream>
+#include <sstream>
 #include <thread>
 
 namespace ordeal::report {
@@ -43,6 +45,27 @@ MachineInfo describe_machine() {
   if (::uname(&name) == 0) machine.kernel = fmt::format("{} {} {}", name.sysname, name.release, name.machine);
   machine.distribution = distribution();
   return machine;
+}
+
+ProcessorTime read_processor_time() {
+  cpu_set_t usable;
+  const bool is_limited = ::sched_getaffinity(0, sizeof usable, &usable) == 0;
+  ProcessorTime time;
+  std::ifstream stat("/proc/stat");
+  for (std::string line; std::getline(stat, line);) {
+    if (!line.starts_with("cpu") || line.starts_with("cpu ")) continue;
+    std::istringstream words(line.substr(3));
+    std::size_t number = 0;
+    if (!(words >> number) || (is_limited && (number >= CPU_SETSIZE || !CPU_ISSET(number, &usable))))
+      continue;
+    // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
+    std::uint64_t ticks = 0;
+    for (int column = 0; column < 8 && words >> ticks; ++column) {
+      time.all += ticks;
+      if (column != 3 && column != 4) time.busy += ticks;
+    }
+  }
+  return time;
 }
 
 std::map<std::string, std::string> build_versions() {

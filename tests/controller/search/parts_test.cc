@@ -34,7 +34,7 @@ TEST(NameMask, KeepsWhatACallFollowsOnlyWithinItsFolder) {
 struct Machine {
   Pacer pacer;
   MonotonicTime now = {};
-  ProcessorTime used = {};
+  report::ProcessorTime used = {};
 
   /// After five minutes in which each job asks for `share` of the machine.
   std::uint32_t settled_jobs(double share) {
