@@ -232,7 +232,7 @@ History HistoryTable::to_history() const {
 }
 
 std::string HistoryTable::when(std::size_t i) const {
-  return has_times() ? fmt::format("at {:.6f}s", time(i).seconds())
+  return has_times() ? fmt::format("at {:.3f} s", time(i).seconds())
                      : fmt::format("at operation {}", number(i));
 }
 

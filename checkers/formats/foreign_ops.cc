@@ -28,6 +28,10 @@ const Value::List* pair_in(const Value& value) {
   return pair != nullptr && pair->size() == 2 ? pair : nullptr;
 }
 
+bool is_flat_cas(const Op& op) {
+  return op.f == "cas" && op.value.as_list() != nullptr && op.value.as_list()->size() == 3;
+}
+
 /// Whether the pair that an operation is invoked with can be nothing but [key value].
 bool tells_keys(const Op& op, const Value::List& pair) {
   if (pair.front().is_nil()) return false;
@@ -43,8 +47,8 @@ bool has_independent_keys(const History& history) {
     if (!op.key.is_nil()) return false;
     if (op.value.is_nil() || op.type != OpType::kInvoke) continue;
     const Value::List* pair = pair_in(op.value);
-    if (pair == nullptr) return false;
-    told |= tells_keys(op, *pair);
+    if (pair == nullptr && !is_flat_cas(op)) return false;
+    told |= pair == nullptr || tells_keys(op, *pair);
   }
   return told;
 }
@@ -55,6 +59,10 @@ void split_values(History& history) {
   std::map<ProcessId, Op> asked;
   for (Op& op : history) {
     if (op.process == kNemesisProcess) continue;
+    if (is_flat_cas(op)) {
+      const Value::List flat = *op.value.as_list();
+      op.value = Value::List{flat[0], Value(Value::List{flat[1], flat[2]})};
+    }
     const Value::List* pair = pair_in(op.value);
     if (op.type == OpType::kInvoke) {
       if (pair != nullptr) op.key = pair->front();
@@ -239,6 +247,8 @@ Result<ParsedHistory> ForeignOps::settle() && {
   if (values_ == EdnValues::kIndependent) {
     split_values(history);
   } else if (has_independent_keys(history)) {
+    if (std::ranges::any_of(history, is_flat_cas))
+      notes.emplace_back("a compare-and-set of three values was read as [key old new]");
     split_values(history);
     notes.emplace_back("values were read as [key value], as jepsen.independent writes them");
   }

@@ -101,7 +101,7 @@ class AvailabilityRun {
     judge_gap();
     judge_recovery();
     if (!history_.has_times()) return std::move(builder_).finish(ok_text());
-    return std::move(builder_).finish(fmt::format("{}; the longest gap between successes was {:.6f}s{}{}",
+    return std::move(builder_).finish(fmt::format("{}; the longest gap between successes was {:.3f} s{}{}",
                                                   ok_text(), gap_.length.seconds(), waits_text(),
                                                   silent_nodes_));
   }
@@ -117,7 +117,7 @@ class AvailabilityRun {
   [[nodiscard]] std::string waits_text() const {
     if (waits_.total() == Duration()) return {};
     return fmt::format(
-        "; this leaves out {:.3f}s of waiting for the orchestrator to restart a node, with {} operations",
+        "; this leaves out {:.3f} s of waiting for the orchestrator to restart a node, with {} operations",
         waits_.total().seconds(), in_waits_);
   }
 
@@ -236,7 +236,7 @@ class AvailabilityRun {
     if (gap_.before) steps.push_back(step(*gap_.before, "was the last success before the gap"));
     if (gap_.after) steps.push_back(step(*gap_.after, "was the first success after the gap"));
     accuse("gap-too-long", std::move(steps),
-           fmt::format("no operation succeeded for {:.6f}s, starting at {:.6f}s; the limit is {}s",
+           fmt::format("no operation succeeded for {:.3f} s, starting at {:.3f} s; the limit is {} s",
                        gap_.length.seconds(), gap_.from.seconds(), *limits_.gap_seconds));
   }
 
@@ -316,7 +316,7 @@ class AvailabilityRun {
     }
     if (last == nullptr) return "before any fault was injected";
     if (last->end.value_or(crash) >= crash) return fmt::format("during a fault ({})", last->kind);
-    return fmt::format("{:.3f}s after the last fault ({})",
+    return fmt::format("{:.3f} s after the last fault ({})",
                        (history_.time(crash) - history_.time(*last->end)).seconds(), last->kind);
   }
 
@@ -324,7 +324,7 @@ class AvailabilityRun {
     for (const NodeEnd& crash : crashes(history_)) {
       outages.crashes.push_back({parse_node_name(crash.node), history_.time(crash.position), crash.how});
       const std::string why = fmt::format(
-          "{} crashed at {:.3f}s with {}, {}{}{}", crash.node, history_.time(crash.position).seconds(),
+          "{} crashed at {:.3f} s with {}, {}{}{}", crash.node, history_.time(crash.position).seconds(),
           crash.how, fault_before(faults, crash.position), crash.words.empty() ? "" : ": ", crash.words);
       accuse("crashed", {{.invoke = crash.position, .complete = std::nullopt, .text = why}}, why);
     }
@@ -372,14 +372,14 @@ class AvailabilityRun {
       if (calm.healed) {
         steps.push_back({.invoke = *calm.healed, .complete = std::nullopt, .text = {}});
         steps.back().text =
-            fmt::format("the last fault was healed at {:.6f}s", history_.time(*calm.healed).seconds());
+            fmt::format("the last fault was healed at {:.3f} s", history_.time(*calm.healed).seconds());
       }
       steps.push_back({.invoke = time.first, .complete = std::nullopt, .text = {}});
       steps.back().text =
           fmt::format("{} was the first request that was not served", history_.when(time.first));
       accuse("recovery-too-long", std::move(steps),
-             fmt::format("no request was served for {:.3f}s, from {:.3f}s until {}, though no fault was "
-                         "active{}; the limit is {}s",
+             fmt::format("no request was served for {:.3f} s, from {:.3f} s until {}, though no fault was "
+                         "active{}; the limit is {} s",
                          time.length().seconds(), time.from.seconds(), end_text(calm, time),
                          told_text(outage.told), *limits_.recovery_seconds));
     }
@@ -459,8 +459,9 @@ class AvailabilityRun {
     });
     if (refusals < kRefusalsMin || told == kDiskFull || blames_clients(asked, time)) return;
     const std::string why = fmt::format(
-        "no {} was served for {:.3f}s from {:.3f}s on, though no fault was active and this kind of operation "
-        "had worked before{}; the limit is {}s",
+        "no {} was served for {:.3f} s from {:.3f} s on, though no fault was active and this kind of "
+        "operation "
+        "had worked before{}; the limit is {} s",
         kind, time.length().seconds(), time.from.seconds(), told_text(told), *limits_.recovery_seconds);
     accuse("kind-not-recovered", {{.invoke = time.first, .complete = std::nullopt, .text = why}}, why);
   }
@@ -478,14 +479,14 @@ class AvailabilityRun {
                                                 : fmt::format("{} served no {}", probe.node, kind);
     if (told.starts_with(kErrorClientProgram)) {
       return builder_.leave_unchecked(
-          "recovery-time", fmt::format("why {} for {:.3f}s, because the {}", what, length.seconds(), told));
+          "recovery-time", fmt::format("why {} for {:.3f} s, because the {}", what, length.seconds(), told));
     }
     const std::string before = probe.nodes > 0
                                    ? fmt::format("{} nodes had done so before the first fault", probe.nodes)
                                : probe.node.empty() ? "this kind of operation had worked before"
                                                     : "the plan expects every node to serve";
     const std::string why = fmt::format(
-        "{} for {:.3f}s from {:.3f}s on, though no fault was active and {}{}; the limit is {}s{}", what,
+        "{} for {:.3f} s from {:.3f} s on, though no fault was active and {}{}; the limit is {} s{}", what,
         length.seconds(), from.seconds(), before, told_text(told), *limits_.recovery_seconds,
         probe.nodes > 0 ? last_service_text(probe) + ". If a node may stay away, set expect.every_node: false"
                         : "");
@@ -497,7 +498,8 @@ class AvailabilityRun {
   [[nodiscard]] std::string last_service_text(const RecoveryProbe& probe) const {
     const auto node = nodes_.find(parse_node_name(probe.node));
     if (node == nodes_.end() || !node->second.last_success) return {};
-    return fmt::format(". Its last success of any kind was at {:.3f}s", node->second.last_success->seconds());
+    return fmt::format(". Its last success of any kind was at {:.3f} s",
+                       node->second.last_success->seconds());
   }
 
   [[nodiscard]] static std::string told_text(const std::string& told) {
@@ -523,7 +525,7 @@ class AvailabilityRun {
       if (served > calm.begin || refusals[node] < kSilentRefusalsMin) continue;
       names.emplace_back(node_name(node));
       silent_nodes_ += fmt::format(
-          "; {} last served at {:.3f}s, and failed all {} requests in the {:.3f}s after the last fault",
+          "; {} last served at {:.3f} s, and failed all {} requests in the {:.3f} s after the last fault",
           node_name(node), history_.time(served).seconds(), refusals[node],
           (end_ - history_.time(calm.begin)).seconds());
     }
@@ -531,7 +533,7 @@ class AvailabilityRun {
   }
 
   [[nodiscard]] std::string end_text(const Calm& calm, const Unserved& time) const {
-    const std::string at = fmt::format("{:.3f}s", time.to.seconds());
+    const std::string at = fmt::format("{:.3f} s", time.to.seconds());
     if (time.answered) return at;
     return calm.end < history_.size() ? "the next fault at " + at : "the end at " + at;
   }

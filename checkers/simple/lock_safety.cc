@@ -155,9 +155,9 @@ class LockSafetyRun {
         hold.token.is_nil() ? std::string() : fmt::format(" with token {}", to_text(hold.token));
     const std::string until = hold.until.is_never()
                                   ? "and did not release it"
-                                  : fmt::format("until {:.6f}s", static_cast<double>(hold.until.ns) * 1e-9);
+                                  : fmt::format("until {:.3f} s", static_cast<double>(hold.until.ns) * 1e-9);
     return step_of(hold.acquire,
-                   fmt::format("{} requested the lock and held it{} from {:.6f}s {}", who(hold.acquire),
+                   fmt::format("{} requested the lock and held it{} from {:.3f} s {}", who(hold.acquire),
                                token, static_cast<double>(hold.from.ns) * 1e-9, until));
   }
 
@@ -277,7 +277,7 @@ class LockSafetyRun {
     const std::string why = fmt::format(
         "{} did {} on {}, and the resource accepted it, though p{} had lost the lock {} and p{} held it",
         who(used.operation), history_.f_text(used.operation.invoke), key_text(key), own.process,
-        history_.has_times() ? fmt::format("at {:.6f}s", static_cast<double>(own.over.ns) * 1e-9)
+        history_.has_times() ? fmt::format("at {:.3f} s", static_cast<double>(own.over.ns) * 1e-9)
                              : history_.when(own.over.position),
         other.process);
     accuse(LockPart::kOverrun, overruns_, key,

@@ -260,7 +260,7 @@ class SetFullRun {
       return;
     }
     const std::string since =
-        history_.has_times() ? fmt::format(" for {:.6f}s", static_cast<double>(latency) * 1e-9) : "";
+        history_.has_times() ? fmt::format(" for {:.3f} s", static_cast<double>(latency) * 1e-9) : "";
     const std::string why = fmt::format(
         "{} did not read {}, which had been in the set{}{}", who_and_when(history_, reader), text(number),
         since, name == "lost" ? ", and no later read returned it" : "; a later read returned it");

@@ -61,8 +61,6 @@ std::string action_words(const Op& invoke, const std::optional<Op>& complete, co
   if (complete && complete->type == OpType::kOk) {
     const std::optional<std::string> elements = long_list_words(complete->value, added);
     if (invoke.f == "read" && elements) words = "read → " + *elements;
-    // The answer to a transaction repeats its arguments.
-    if (invoke.f == "txn") words = "txn " + to_text(complete->value);
   }
   return invoke.key.is_nil() ? words : fmt::format("key {}: {}", report::value_words(invoke.key), words);
 }

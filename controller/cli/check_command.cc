@@ -15,6 +15,7 @@
 #include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/learn/check.h"
+#include "controller/report/wording.h"
 #include "controller/results/output_file.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/machine.h"
@@ -174,8 +175,9 @@ void print_checked(const campaign::CheckedRun& checked, const report::VerdictRec
   for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
   fmt::print("{}", violation_text(verdict, checked.run.history, checked.run.info));
   fmt::print("{}{}", rounds_text(checked.run), is_verbose() ? reasoning : checks_text(verdict));
-  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n", file.operations,
-             to_text(file.format), file.model, file.seconds, file.seconds_reading);
+  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n",
+             report::count_words(file.operations), to_text(file.format), file.model, file.seconds,
+             file.seconds_reading);
   fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
 }
 
@@ -250,7 +252,8 @@ void add_check_options(CLI::App& command, CheckCommandOptions& options) {
   command.add_option("more", options.more_paths, "Also check these histories, each by itself.");
   add_value(command, "--model", "MODEL", options.model,
             "Check against this model. See `ordeal list models`. Default: the model of the stored run, "
-            "or one chosen from the history.");
+            "causal-convergence for formats without times, and otherwise register. Transactions need this "
+            "flag.");
   add_text(
       command, "--model-program", "COMMAND", options.model_program,
       "Check linearizability against your own model, which this command runs. See docs/formats/model.md.")
@@ -294,7 +297,8 @@ int check_command(const CheckCommandOptions& options) {
   const auto own_model = [&] {
     std::vector<std::unique_ptr<Checker>> checkers;
     if (!options.model_program.empty())
-      checkers.push_back(env::make_model_program_checker({model_words, "."}));
+      checkers.push_back(
+          env::make_model_program_checker({model_words, "."}, {}, {}, options.memory_mb << 20));
     return checkers;
   };
   if (options.more_paths.empty()) return check_one(options, own_model());

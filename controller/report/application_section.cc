@@ -17,9 +17,10 @@ namespace {
 
 constexpr double kBoxWidth = 170;
 constexpr double kBoxHeight = 52;
-constexpr double kColumnStep = 330;
+constexpr double kColumnStep = 260;
 constexpr double kRowStep = 110;
-constexpr double kGraphMargin = 16;
+constexpr double kGraphMargin = 44;
+constexpr double kTurn = 36;
 constexpr std::size_t kBoxCharacters = 26;
 
 struct GraphPoint {
@@ -67,25 +68,28 @@ std::string draw_component(const ApplicationPart& part, GraphPoint at) {
       svg::Look{part.faults.empty() ? "" : "met"}.titled(part.name() + ": " + faults_words(part)));
 }
 
+/// The table has its faults, because the labels of many connections would cover each other.
 std::string draw_connection(const ApplicationPart& part, GraphPoint from, GraphPoint to) {
-  const bool forward = from.x < to.x;
   // Connections that end at one box arrive at different heights.
   const double slope = std::clamp((from.y - to.y) / kRowStep, -2.0, 2.0) * 9;
-  const GraphPoint begin{from.x + (forward ? kBoxWidth : 0), from.y + kBoxHeight / 2 - slope};
-  const GraphPoint end{to.x + (forward ? 0 : kBoxWidth), to.y + kBoxHeight / 2 + slope};
-  const double angle = std::atan2(end.y - begin.y, end.x - begin.x);
+  GraphPoint last{from.x + kBoxWidth, from.y + kBoxHeight / 2 - slope};
+  const GraphPoint end{to.x, to.y + kBoxHeight / 2 + slope};
+  std::string line = fmt::format("M{:.1f} {:.1f}", last.x, last.y);
+  if (to.x - from.x != kColumnStep) {
+    // It passes other columns in the gap below its row, where no box is.
+    const double gap = from.y + (kBoxHeight + kRowStep) / 2 + std::fmod(from.x / kColumnStep, 3) * 7 - 7;
+    line += fmt::format("L{:.1f} {:.1f}H{:.1f}", last.x + kTurn, gap, to.x - kTurn);
+    last = {to.x - kTurn, gap};
+  }
+  const double angle = std::atan2(end.y - last.y, end.x - last.x);
   const auto wing = [&](double turn) {
     return fmt::format("{:.1f} {:.1f}", end.x - 9 * std::cos(angle + turn),
                        end.y - 9 * std::sin(angle + turn));
   };
-  // A sloping label stands near its start, away from where two connections cross.
-  const double along = from.y == to.y ? 0.5 : 0.3;
   return svg::group(
-      svg::path(fmt::format("M{:.1f} {:.1f}L{:.1f} {:.1f}L{}M{:.1f} {:.1f}L{}", begin.x, begin.y, end.x,
-                            end.y, wing(0.4), end.x, end.y, wing(-0.4)),
-                {}) +
-          svg::text(std::lerp(begin.x, end.x, along), std::lerp(begin.y, end.y, along) - 5,
-                    clip(faults_words(part), kBoxCharacters)),
+      svg::path(fmt::format("{0}L{1:.1f} {2:.1f}L{3}M{1:.1f} {2:.1f}L{4}", line, end.x, end.y, wing(0.4),
+                            wing(-0.4)),
+                {}),
       svg::Look{part.faults.empty() ? "" : "met"}.titled(part.name() + ": " + faults_words(part)));
 }
 
@@ -120,14 +124,15 @@ SectionContent application_section(const ReportFacts& facts) {
             table_cell("Faults", svg::escape_html(faults_words(part))) +
             table_cell("Restarts", is_component ? std::to_string(part.component->restarts) : "") + "</tr>";
   }
-  return {"The application",
-          fmt::format(
-              R"(<div class="scroll">{}</div><table class="cards"><caption>A thick box takes the requests. )"
-              R"(An arrow is a TCP connection that an agent saw. Restarts are those of the restart )"
-              R"(policy, not of a fault.</caption><thead><tr><th scope="col">Part</th>)"
-              R"(<th scope="col">Replicas</th><th scope="col">Faults</th><th scope="col">Restarts</th>)"
-              R"(</tr></thead><tbody>{}</tbody></table>)",
-              draw_application(info, parts), rows)};
+  return {
+      "The application",
+      fmt::format(
+          R"(<div class="scroll">{}</div><table class="cards"><caption>A thick box takes the requests. )"
+          R"(An arrow is a TCP connection that an agent saw. A coloured part met a fault. Restarts are those of the restart )"
+          R"(policy, not of a fault.</caption><thead><tr><th scope="col">Part</th>)"
+          R"(<th scope="col">Replicas</th><th scope="col">Faults</th><th scope="col">Restarts</th>)"
+          R"(</tr></thead><tbody>{}</tbody></table>)",
+          draw_application(info, parts), rows)};
 }
 
 }  // namespace ordeal::report

@@ -1,5 +1,6 @@
 #include "controller/report/wording.h"
 
+#include "checkers/micro_op.h"
 #include "controller/report/encode.h"
 
 #include <fmt/format.h>
@@ -27,6 +28,23 @@ std::string argument_words(const Op& invoke) {
   return invoke.value.is_nil() ? "" : " " + value_words(invoke.value);
 }
 
+/// "append 1 to x, read y → [1 2]". None: the value is not a list of such steps.
+std::optional<std::string> transaction_words(const Value& steps) {
+  if (steps.as_list() == nullptr || steps.as_list()->empty()) return std::nullopt;
+  std::string words;
+  for (const Value& step : *steps.as_list()) {
+    const std::optional<MicroOp> micro = as_micro_op(step);
+    if (!micro) return std::nullopt;
+    const std::string key = value_words(*micro->key);
+    const std::string value = value_words(*micro->value);
+    words += words.empty() ? "" : ", ";
+    words += micro->f == "r"
+                 ? fmt::format("read {} → {}", key, value)
+                 : fmt::format("{} {} to {}", micro->f == "w" ? "write" : printable(micro->f), value, key);
+  }
+  return words;
+}
+
 }  // namespace
 
 std::string value_words(const Value& value) {
@@ -37,7 +55,12 @@ std::string value_words(const Value& value) {
 std::string operation_words(const Op& invoke, const Op* complete) {
   // What a fault strikes and what its probe measured has tables of its own.
   if (invoke.process == kNemesisProcess) return printable(invoke.f);
-  std::string words = printable(invoke.f) + argument_words(invoke);
+  const bool is_answered = complete != nullptr && complete->type == OpType::kOk;
+  const std::optional<std::string> steps =
+      invoke.f == "txn" ? transaction_words(is_answered ? complete->value : invoke.value) : std::nullopt;
+  if (steps && is_answered) return "txn: " + clip(*steps, 3 * kValueCharactersMax);
+  std::string words =
+      steps ? "txn: " + clip(*steps, kValueCharactersMax) : printable(invoke.f) + argument_words(invoke);
   if (complete == nullptr || complete->type == OpType::kInfo) return words + " ?";
   if (complete->type == OpType::kFail)
     return words + (complete->error.empty() ? " failed" : " " + clip(printable(complete->error), 24));

@@ -180,7 +180,7 @@ Finding judge_tests(const Plan& plan, const HistoryTable& history) {
     if (line.value.find("overdue") == nullptr) continue;
     Witness witness;
     witness.stuck = {
-        {position, std::nullopt, fmt::format("the last run ended at {:.3f}s", line.time.seconds())}};
+        {position, std::nullopt, fmt::format("the last run ended at {:.3f} s", line.time.seconds())}};
     builder.accuse("test-not-recovered", std::move(witness),
                    fmt::format("`test` passed before the first fault, but still failed more than {} after a "
                                "heal: {}",

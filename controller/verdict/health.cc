@@ -25,7 +25,7 @@ Witness unhealthy_witness(const Plan& plan, const Op& probe, std::size_t positio
       probe.value.find("looping") != nullptr ? ". See its log"
                                              : fmt::format(" ({})", terminal_text(probe.error)));
   witness.stuck = {
-      {position, std::nullopt, fmt::format("the last look was at {:.3f}s", probe.time.seconds())}};
+      {position, std::nullopt, fmt::format("the last look was at {:.3f} s", probe.time.seconds())}};
   return witness;
 }
 

@@ -60,7 +60,7 @@ class LostWritesChecker final : public Checker {
     builder.about(missing->key);
     builder.accuse(
         "lost-write", std::move(witness),
-        fmt::format("the write of {} was acknowledged at {:.3f}s, but every node that answered still "
+        fmt::format("the write of {} was acknowledged at {:.3f} s, but every node that answered still "
                     "read {} after {:.1f}s of final reads. If the replicas are only slow, raise "
                     "expect.recovery",
                     value, history.time(write.complete).seconds(), to_text(missing->state),

@@ -60,7 +60,7 @@ class OwnObject final : public SequentialObject {
     return std::optional(fresh);
   }
 
-  void limit(const Budget& budget) override { stop_ = budget.stop; }
+  void limit(const Budget& budget) override { budget_ = budget; }
   [[nodiscard]] Status status() const override { return status_; }
 
   StateId initial() override {
@@ -135,7 +135,10 @@ class OwnObject final : public SequentialObject {
 
   Result<Answer> ask_model(const Question& question, StateId state) {
     // A slow model would hold up the search for long between two of its own looks at the time.
-    if (stop_ && stop_()) return Error{ErrorCode::kUnavailable, "the check was stopped"};
+    if (budget_.stopped()) return Error{ErrorCode::kUnavailable, "the check was stopped"};
+    // And large states would fill the memory.
+    if (bytes_ > budget_.bytes_max)
+      return Error{ErrorCode::kResourceExhausted, "the model's states used up the memory limit"};
     const Result<ModelAnswer> answer = model_->step(states_[state], question.operation);
     if (!answer.ok()) return answer.error();
     if (!answer->legal) {
@@ -157,7 +160,7 @@ class OwnObject final : public SequentialObject {
   const std::shared_ptr<const OwnModel> model_;
   const HistoryTable& history_;
   const Value key_;
-  std::function<bool()> stop_;
+  Budget budget_;
   Status status_;  ///< the first error; it stays
 
   Numbering<Value> identities_;  ///< of the questions

@@ -1,5 +1,6 @@
 #include "controller/report/headline/headline.h"
 
+#include "common/text_parts.h"
 #include "controller/report/encode.h"
 #include "controller/report/faults.h"
 #include "controller/report/headline/lock_tale.h"
@@ -119,8 +120,10 @@ class Writer {
     place(loss->missed);
     // The faults that matter are those of the write, not those of the read that missed it.
     headline_.faults = situation_.in_force(history_.time(loss->known));
-    compose_sentence(loss->key.is_nil() ? "" : value_words(loss->key),
-                     tell_loss(history_, *loss, faults_, nodes_));
+    std::string text = tell_loss(history_, *loss, faults_, nodes_);
+    if (const std::string_view kind = named_kind(history_, *subject.witness).kind; kind != headline_.kind)
+      add_sentence(text, fmt::format("The checker reports it as: {}", kind));
+    compose_sentence(loss->key.is_nil() ? "" : value_words(loss->key), text);
     return true;
   }
 
@@ -138,7 +141,8 @@ class Writer {
       add_sentence(text, since);
     if (const Value* count = detail_of(finding, "lost");
         count != nullptr && count->as_int() != nullptr && *count->as_int() > 1)
-      add_sentence(text, fmt::format("In total, {} values were lost", *count->as_int()));
+      add_sentence(text, fmt::format("In total, {} values were lost",
+                                     count_words(static_cast<std::uint64_t>(*count->as_int()))));
     compose_sentence(keys_of(*subject.witness), text);
     return true;
   }
@@ -163,10 +167,15 @@ class Writer {
     return RegisterCase{subject, std::move(operations), *violation};
   }
 
+  /// By the anomaly, because a checker that is made of others has a name of its own.
+  static bool is_non_linearizable(const Subject& subject) {
+    return subject.witness != nullptr && subject.witness->anomaly == "non-linearizable";
+  }
+
   /// False: it is about no register.
   bool write_register(const Subject& subject) {
     const std::string& checker = subject.finding->checker;
-    if (checker != "linearizable" && checker != "live") return false;
+    if (checker != "linearizable" && checker != "live" && !is_non_linearizable(subject)) return false;
     // An own model explains itself, and its reads and writes need not be those of a register.
     if (subject.witness != nullptr && subject.witness->is_of_own_model) return false;
     std::optional<RegisterCase> found = register_case(subject);
@@ -191,7 +200,7 @@ class Writer {
 
   /// Of an object that has no words of its own for what is wrong. False: it is about none.
   bool write_object(const Subject& subject) {
-    if (subject.finding->checker != "linearizable" || subject.witness == nullptr) return false;
+    if (!is_non_linearizable(subject)) return false;
     const std::vector<WitnessStep>& steps = subject.witness->stuck;
     const auto guilty = std::ranges::find_if(
         steps, [&](const WitnessStep& step) { return !step.bystander && step.complete == shown_; });
@@ -239,7 +248,11 @@ class Writer {
     const std::string& why = witness != nullptr && !witness->why.empty() ? witness->why : finding.why;
     const std::string& summary = witness == nullptr ? finding.summary : witness->summary;
     const std::string& sentence = known.kind.empty() || summary.empty() ? why : summary;
-    headline_.kind = known.kind.empty() ? finding.checker + " violation" : std::string(known.kind);
+    // The name of Maelstrom's stricter check says nothing of what it found.
+    const std::string unnamed = finding.checker == "second-opinion" && witness != nullptr
+                                    ? replace_all(witness->anomaly, "-", " ") + " anomaly"
+                                    : finding.checker + " violation";
+    headline_.kind = known.kind.empty() ? unnamed : std::string(known.kind);
     if (shown_ < history_.size()) {
       place(shown_);
     } else if (const Value* time = detail_of(finding, "time_ns");
@@ -333,7 +346,10 @@ class Writer {
 
   void compose_sentence(const std::string& key, const std::string& tale) {
     std::string text = capitalised(headline_.kind);
-    if (!key.empty()) text += fmt::format(" of {}{}", key_noun_, key);
+    // A number alone reads as a value.
+    const bool is_number = key.find_first_of("-0123456789") == 0;
+    const std::string_view noun = key.find(" and ") == std::string::npos ? "key " : "keys ";
+    if (!key.empty()) text += fmt::format(" of {}{}", is_number ? noun : key_noun_, key);
     if (headline_.time) text += " at " + short_moment(*headline_.time);
     text += ": " + tale;
     add_damage(text);

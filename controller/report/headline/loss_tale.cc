@@ -194,6 +194,9 @@ LossFaults faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t 
 std::optional<LostWrite> find_lost_write(const HistoryTable& history, const Finding& finding,
                                          const Witness& witness) {
   if (finding.checker.starts_with("set-full")) return lost_set_element(history, finding, witness);
+  // Without real time, a transaction that misses a write may just be ordered before it.
+  const std::string& code = witness.anomaly;
+  if (code != "incompatible-order" && code != "g-single-realtime") return std::nullopt;
   return lost_list_element(history, witness);
 }
 
@@ -216,7 +219,8 @@ std::string tell_loss(const HistoryTable& history, const LostWrite& loss,
   text += fmt::format(" {}{}. It is missing from the read {} and from all later reads{}", when(loss.known),
                       told.clause, when(loss.missed), told.sentence);
   if (loss.count <= 1) return text;
-  return fmt::format("{}. In total, {} writes{} were lost", text, loss.count,
+  return fmt::format("{}. In total, {} writes{} were lost", text,
+                     count_words(static_cast<std::uint64_t>(loss.count)),
                      loss.counts_one_key ? " to this key" : "");
 }
 

@@ -17,7 +17,8 @@ class Classifier {
       : all_(operations), guilty_(guilty), read_(operations[guilty]), situation_(situation), nodes_(nodes) {}
 
   [[nodiscard]] RegisterViolation find() const {
-    if (const auto kind = wrong_source()) return {*kind, guilty_, writer_of(*read_.saw), {}};
+    if (const auto kind = wrong_source())
+      return {read_.made() ? RegisterKind::kWrongCas : *kind, guilty_, writer_of(*read_.saw), {}};
     if (const auto twice = done_twice()) return *twice;
     const std::optional<std::size_t> newer = replaced_by();
     if (read_.made()) return {RegisterKind::kLostUpdate, guilty_, newer, other_update()};
@@ -229,6 +230,8 @@ std::string_view to_text(RegisterKind kind) {
       return "dirty read";
     case RegisterKind::kThinAirRead:
       return "thin-air read";
+    case RegisterKind::kWrongCas:
+      return "wrong compare-and-set";
   }
   return "wrong answer";
 }

@@ -21,6 +21,7 @@ enum class RegisterKind : std::uint8_t {
   kDuplicateWrite,  ///< a write took effect again after it had been replaced
   kDirtyRead,       ///< a value was read whose write had failed
   kThinAirRead,     ///< a value was read that nobody had begun to write
+  kWrongCas,        ///< a compare-and-set went through on such a value, or on one whose write had failed
 };
 /// "stale read", "lost write", "stale read or lost write", ...
 [[nodiscard]] std::string_view to_text(RegisterKind kind);

@@ -10,7 +10,11 @@ namespace {
 bool read_values(const Op& invoke, const Op* complete, RegisterOperation& operation) {
   const bool ok = operation.outcome == OpType::kOk;
   if (invoke.f == "read") {
-    if (ok) operation.saw = complete->value;
+    // Maelstrom's nodes say by an error that a key is empty.
+    const bool is_absent =
+        operation.outcome == OpType::kFail && complete->error.starts_with("key-does-not-exist");
+    if (is_absent) operation.outcome = OpType::kOk;
+    if (ok || is_absent) operation.saw = ok ? complete->value : Value();
     return true;
   }
   if (invoke.f == "write") {

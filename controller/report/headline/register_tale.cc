@@ -131,6 +131,11 @@ class Teller {
       case RegisterKind::kThinAirRead:
         return fmt::format("{} answered with {}, which no client had written", who(answer_),
                            quoted(*answer_.saw));
+      case RegisterKind::kWrongCas:
+        return fmt::format(
+            "{} accepted a compare-and-set from {}, although {}", who(answer_), quoted(*answer_.saw),
+            write_ != nullptr && write_->outcome == OpType::kFail ? "the write of that value had failed"
+                                                                  : "no client had written that value");
     }
     return "";
   }

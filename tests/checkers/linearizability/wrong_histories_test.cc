@@ -71,8 +71,8 @@ TEST(WrongHistories, StaleRead) {
   history.read(3, 2);
   const Finding finding = check(history);
   expect_guilty(finding, guilty,
-                "p2 read -> 1 (invoked at 0.085000s, ok at 0.086000s) cannot come next: it returned 1, "
-                "but the register holds 2 since p1 write 2 (invoked at 0.083000s, ok at 0.084000s)");
+                "p2 read -> 1 (invoked at 0.085 s, ok at 0.086 s) cannot come next: it returned 1, "
+                "but the register holds 2 since p1 write 2 (invoked at 0.083 s, ok at 0.084 s)");
   EXPECT_TRUE(names(finding.witnesses[0].longest, fresh)) << text_of(finding);
 }
 
@@ -132,7 +132,7 @@ TEST(WrongHistories, LostUpdate) {
   history.ok(1);
   history.ok(2);
   expect_guilty(check(history), guilty,
-                "p2 cas [1 3] (invoked at 0.084000s, ok at 0.086000s) cannot come next: it "
+                "p2 cas [1 3] (invoked at 0.084 s, ok at 0.086 s) cannot come next: it "
                 "expected 1, but the register holds 2 since p1 cas [1 2]");
 }
 

@@ -252,7 +252,7 @@ TEST_F(CheckersPackage, IsLoadedByPython) {
   const std::string out = run(
       {python, "-B", kExamples + "/check_files.py", library() + "/libordeal-checkers.so.1", kValid, kStale});
   EXPECT_THAT(
-      out, StartsWith(kValid + ": valid\n" + kStale + ": invalid\n  [4] p1 read -> 1 (invoked at 0.005000s"));
+      out, StartsWith(kValid + ": valid\n" + kStale + ": invalid\n  [4] p1 read -> 1 (invoked at 0.005 s"));
 }
 
 }  // namespace

@@ -244,7 +244,7 @@ TEST(KafkaLog, NamesTheOperationThatItCannotRead) {
     kafka[at + 1].value = wrong;
     const Finding finding = check_kafka(kafka.history());
     EXPECT_EQ(finding.verdict, Verdict::kUnknown);
-    EXPECT_THAT(finding.why, HasSubstr("operation 4, txn of p0 at 0.005000s"));
+    EXPECT_THAT(finding.why, HasSubstr("operation 4, txn of p0 at 0.005 s"));
   }
 }
 

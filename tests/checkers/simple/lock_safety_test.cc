@@ -51,7 +51,7 @@ TEST(LockOverlap, NamesBothHolders) {
   EXPECT_EQ(figure(finding, "overlaps"), 1);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(0).invoke, first);
   EXPECT_EQ(finding.witnesses.at(0).stuck.at(1).invoke, second);
-  EXPECT_THAT(finding.why, HasSubstr("p2 acquired the lock \"x\" at 0.008000s, while p1 held it"));
+  EXPECT_THAT(finding.why, HasSubstr("p2 acquired the lock \"x\" at 0.008 s, while p1 held it"));
   EXPECT_EQ(check_locks(history, LockPart::kFencing).verdict, Verdict::kUnknown);
 }
 

@@ -99,8 +99,9 @@ TEST(Recovery, AnOutageAfterAnyHealIsInvalidThoughTheLastOneWentWell) {
   told.asks(36'500, 45'000, kOk);
   const Finding finding = told.judge();
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-  EXPECT_THAT(finding.why, HasSubstr("no request was served for 29.000s, from 6.000s until the next fault at "
-                                     "35.000s, though no fault was active"));
+  EXPECT_THAT(finding.why,
+              HasSubstr("no request was served for 29.000 s, from 6.000 s until the next fault at "
+                        "35.000 s, though no fault was active"));
   EXPECT_THAT(finding.why, HasSubstr("no_leader"));
   const Outages outages = read_outages(finding.details);
   ASSERT_EQ(outages.outages.size(), 1U);
@@ -209,7 +210,8 @@ TEST(Recovery, ANodeThatCrashesIsNamed) {
       "check failed: term > 0";
   const Finding finding = told.judge();
   EXPECT_EQ(finding.verdict, Verdict::kInvalid);
-  EXPECT_THAT(finding.why, HasSubstr("n3 crashed at 4.000s with signal 11, before any fault was injected: "));
+  EXPECT_THAT(finding.why,
+              HasSubstr("n3 crashed at 4.000 s with signal 11, before any fault was injected: "));
   EXPECT_THAT(finding.why, HasSubstr("check failed: term > 0"));
   EXPECT_EQ(read_outages(finding.details).crashes,
             (std::vector<Crash>{{NodeId(3), seconds(4), "signal 11"}}));
@@ -221,7 +223,7 @@ TEST(Recovery, ACrashNamesTheFaultBeforeItAndKeepsTheWholeLogLine) {
   told.fault(2'000, 3'000, "power");
   told.nemesis(4'000, "crash", OpType::kInvoke, Value::Map{{"node", "n3"}, {"how", "signal 6"}}).error =
       std::string(200, 'x') + " the log is damaged";
-  EXPECT_THAT(told.judge().why, HasSubstr("signal 6, 1.000s after the last fault (power): "));
+  EXPECT_THAT(told.judge().why, HasSubstr("signal 6, 1.000 s after the last fault (power): "));
   EXPECT_THAT(told.judge().why, HasSubstr("the log is damaged"));
 }
 
@@ -251,7 +253,7 @@ TEST(Recovery, AProbeThatGaveUpAfterTheLimitIsInvalid) {
     return told.judge();
   };
   const Value write = Value::Map{{"f", "write"}};
-  EXPECT_THAT(judge(write, 16'000, kFail, "read-only").why, HasSubstr("no write was served for 15.000s"));
+  EXPECT_THAT(judge(write, 16'000, kFail, "read-only").why, HasSubstr("no write was served for 15.000 s"));
   EXPECT_THAT(judge(Value::Map{{"node", "n2"}}, 16'000, kFail, "down").why,
               HasSubstr("n2 served no request"));
   EXPECT_EQ(judge(write, 15'000, kFail, "read-only").verdict, Verdict::kValid);
@@ -266,7 +268,7 @@ TEST(Recovery, AFreshRequestCountsWhileAllClientsWaitForOlderOnes) {
   told.ask(2'000, 20'000, kOk);
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
   told.probe(3'500, 20'001, Value::Map{}, kOk);
-  EXPECT_THAT(told.judge().why, HasSubstr("no request was served for 17.000s"));
+  EXPECT_THAT(told.judge().why, HasSubstr("no request was served for 17.000 s"));
 }
 
 TEST(Recovery, ClientProgramsThatHangAreNoOutageUnlessOthersWereRefused) {
@@ -285,7 +287,7 @@ TEST(Recovery, ANodeThatNeverRejoinsIsNamed) {
   told.fault(1'000, 2'000);
   told.asks(1'010, 9'000, kFail, "refused", 100, 2);
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
-  EXPECT_THAT(told.judge().why, HasSubstr("; n2 last served at 0.911s, and failed all 70 requests"));
+  EXPECT_THAT(told.judge().why, HasSubstr("; n2 last served at 0.911 s, and failed all 70 requests"));
 }
 
 TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
@@ -293,7 +295,7 @@ TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
   told.ask(0, 10, kOk);
   told.ask(20, 30, kFail, "refused");
   told.ask(9'000, 9'300, kOk);
-  EXPECT_THAT(told.judge().why, HasSubstr("the longest gap between successes was 0.320000s"));
+  EXPECT_THAT(told.judge().why, HasSubstr("the longest gap between successes was 0.320 s"));
 }
 
 TEST(Recovery, WhomSomebodyOutsideHasKilledIsAFault) {
@@ -345,7 +347,7 @@ TEST(Recovery, AFaultThatWasNotSeenGoneMayBeInForce) {
   EXPECT_EQ(told.judge().verdict, Verdict::kValid);
   told.nemesis(3'000, "heal", OpType::kInvoke);
   told.nemesis(4'000, "heal", OpType::kOk);
-  EXPECT_THAT(told.judge().why, HasSubstr("from 4.000s"));
+  EXPECT_THAT(told.judge().why, HasSubstr("from 4.000 s"));
 }
 
 TEST(Recovery, KnowsJepsensFaults) {

@@ -118,7 +118,7 @@ TEST(RunLoop, ANodeThatCrashesIsInTheHistoryAndInvalid) {
   expect_well_formed(ran.history);
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
   EXPECT_EQ(ran.recovery.verdict, Verdict::kInvalid);
-  EXPECT_THAT(ran.recovery.why, HasSubstr("n3 crashed at 2.000s with signal 11 (SIGSEGV)"));
+  EXPECT_THAT(ran.recovery.why, HasSubstr("n3 crashed at 2.000 s with signal 11 (SIGSEGV)"));
 }
 
 TEST(RunLoop, ANodeThatCrashesBeforeTheLoadIsInvalidToo) {
