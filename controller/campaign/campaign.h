@@ -35,7 +35,8 @@ struct CampaignOptions {
   bool lists_sends = false;         ///< beside those calls
   /// It does not measure the disk, kills its nodes in the end, and gets no report if it is valid.
   bool is_brief = false;
-  double check_seconds = 120;  ///< for the checkers together
+  bool records_replies = false;  ///< also if it is attached, where they may hold real data
+  double check_seconds = 120;    ///< for the checkers together
 
   // Simulated runs only.
   bool for_real_nodes = false;  ///< judged by the history alone

@@ -1,9 +1,12 @@
 #include "controller/campaign/log_lines.h"
 
+#include "checkers/detail_members.h"
+#include "checkers/formats/json_text.h"
 #include "checkers/simple/fault_times.h"
 #include "common/byte_text.h"
 #include "common/user_text.h"
 #include "controller/env/replica_end.h"
+#include "controller/report/faults.h"
 #include "controller/systems/external/log_checker.h"
 #include "controller/systems/system_under_test.h"
 
@@ -19,6 +22,7 @@ constexpr std::size_t kShapeBytesMax = 160;
 constexpr std::size_t kQuoteBytesMax = 300;
 constexpr std::size_t kShapesPerLogMax = 2000;
 constexpr std::uint64_t kLateLines = 12;
+constexpr Duration kAfterTheRun(INT64_MAX);
 
 bool is_word_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
@@ -31,10 +35,11 @@ int alarm_of(std::string shape) {
     return std::ranges::any_of(words, has);
   };
   // Every fault on a link or a node makes the others complain of their connections.
-  if (has_any({"connect", "socket", "broken pipe", "timed out", "timeout", "unreachable"})) return 0;
-  if (has_any({"exception", "panic", "fatal", "corrupt", "assert", "mismatch", "checksum", "segmentation"}))
-    return 2;
-  return has_any({"error", "cannot", "could not", "unable", "failed"}) ? 1 : 0;
+  const bool is_of_link =
+      has_any({"connect", "socket", "broken pipe", "timed out", "timeout", "unreachable"});
+  if (has_any({"exception", "panic", "fatal", "corrupt", "assert", "mismatch", "segmentation"}))
+    return is_of_link ? 1 : 2;
+  return has_any({"error", "cannot", "could not", "unable", "failed", "lost", "warn"}) ? 1 : 0;
 }
 
 bool is_worth_quoting(std::string_view line) {
@@ -46,22 +51,39 @@ bool is_worth_quoting(std::string_view line) {
          !line.starts_with("Traceback (most") && !env::is_supervisor_line(line);
 }
 
-void read_log(const std::filesystem::path& file, NodeId node, std::vector<LogLine>& lines) {
+/// When a log had reached each number of lines.
+using LineTimes = std::map<std::uint64_t, Duration>;
+
+/// By the path of the log within the folder of logs.
+std::map<std::string, LineTimes> read_line_times(const std::filesystem::path& run) {
+  std::map<std::string, LineTimes> times;
+  std::ifstream stream(run / kLogLinesFile);
+  for (std::string line; std::getline(stream, line);) {
+    if (const Result<Value> size = parse_json(line); size.ok())
+      times[detail_text(*size, "log")].emplace(detail_number(*size, "lines"), detail_number(*size, "time"));
+  }
+  return times;
+}
+
+void read_log(const std::filesystem::path& file, NodeId node, const LineTimes& times, Duration from,
+              std::vector<LogLine>& lines) {
   std::map<std::string, std::pair<std::size_t, std::uint64_t>> seen;  // Its place, and its latest number.
   std::ifstream stream(file);
   std::uint64_t number = 0;
-  std::uint64_t offset = 0;
+  std::uint64_t read = 0;
   for (std::string line; std::getline(stream, line);) {
-    const std::uint64_t begins = std::exchange(offset, offset + line.size() + 1);
+    const auto reached = times.lower_bound(++read);
+    // What a node says when it is stopped comes after the last note.
+    const auto at =
+        times.empty() ? std::nullopt : std::optional(reached == times.end() ? kAfterTheRun : reached->second);
     // A power loss may leave zeros in a log.
     std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
-    if (!is_worth_quoting(line)) continue;
+    if (at.value_or(from) < from || !is_worth_quoting(line)) continue;
     std::string shape = line_shape(line);
     if (seen.size() == kShapesPerLogMax && !seen.contains(shape)) continue;
     const auto [known, is_new] = seen.try_emplace(shape, lines.size(), 0);
     known->second.second = ++number;
-    if (is_new)
-      lines.push_back({{node, terminal_text(line, kQuoteBytesMax)}, shape, file, begins, alarm_of(shape)});
+    if (is_new) lines.push_back({{node, terminal_text(line, kQuoteBytesMax)}, shape, at, alarm_of(shape)});
   }
   for (const auto& [shape, known] : seen) lines[known.first].is_late = known.second + kLateLines > number;
 }
@@ -113,21 +135,13 @@ std::map<std::filesystem::path, NodeId> node_logs(const std::filesystem::path& l
   return found;
 }
 
-std::vector<LogLine> read_log_lines(const std::filesystem::path& run,
-                                    const std::vector<std::string>& node_names) {
+std::vector<LogLine> read_log_lines(const std::filesystem::path& logs,
+                                    const std::vector<std::string>& node_names, Duration from) {
   std::vector<LogLine> lines;
-  for (const auto& [file, node] : node_logs(env::RunFolders{run, ""}.logs(), node_names))
-    read_log(file, node, lines);
+  std::map<std::string, LineTimes> times = read_line_times(logs.parent_path());
+  for (const auto& [file, node] : node_logs(logs, node_names))
+    read_log(file, node, times[file.lexically_relative(logs)], from, lines);
   return lines;
-}
-
-std::map<std::filesystem::path, std::uint64_t> log_sizes(const std::filesystem::path& run) {
-  std::map<std::filesystem::path, std::uint64_t> sizes;
-  for (const auto& [file, node] : env::nodes_of_logs(env::RunFolders{run, ""}.logs())) {
-    std::error_code error;
-    if (const std::uintmax_t size = std::filesystem::file_size(file, error); !error) sizes[file] = size;
-  }
-  return sizes;
 }
 
 void rank_log_lines(std::vector<LogLine>& lines, const HistoryTable& history) {
@@ -137,22 +151,42 @@ void rank_log_lines(std::vector<LogLine>& lines, const HistoryTable& history) {
   });
 }
 
-std::vector<report::LogQuote> quote_logs(const std::filesystem::path& run, const HistoryTable& history,
-                                         const std::vector<std::string>& node_names) {
-  constexpr std::size_t kQuotesMax = 3;
-  std::vector<LogLine> lines = read_log_lines(run, node_names);
+std::vector<LogLine> unusual_log_lines(const std::filesystem::path& run, const HistoryTable& history,
+                                       const std::vector<std::string>& node_names, Duration from,
+                                       Duration to) {
+  const std::filesystem::path logs = env::RunFolders{run, ""}.logs();
+  const std::vector<report::FaultRecord> faults = report::faults_of(history);
+  const Duration baseline = faults.empty() ? Duration() : faults.front().asked;
+  std::set<std::string> left_out;
   std::map<std::string, std::set<NodeId>> nodes_with;
-  for (const LogLine& line : lines) nodes_with[line.shape].insert(line.quote.node);
+  for (const LogLine& line : read_log_lines(logs, node_names)) {
+    nodes_with[line.shape].insert(line.quote.node);
+    if (line.at && *line.at <= baseline) left_out.insert(line.shape);
+  }
+  std::vector<LogLine> lines = read_log_lines(logs, node_names, from);
+  std::ranges::stable_sort(lines, {}, &LogLine::at);
   rank_log_lines(lines, history);
   const std::set<NodeId> crashed = crashed_nodes(history);
+  std::vector<LogLine> unusual;
+  for (LogLine& line : lines) {
+    const bool is_last_word = line.is_late && crashed.contains(line.quote.node) && line.alarm > 0;
+    const bool fits = line.at ? *line.at <= to : line.alarm == 2 && nodes_with[line.shape].size() == 1;
+    if ((fits || is_last_word) && left_out.insert(line.shape).second) unusual.push_back(std::move(line));
+  }
+  return unusual;
+}
+
+std::vector<report::LogQuote> quote_logs(const std::filesystem::path& run, const HistoryTable& history,
+                                         const std::vector<std::string>& node_names,
+                                         const std::vector<report::RoundResult>& rounds) {
+  constexpr std::size_t kQuotesMax = 3;
+  const auto failed = std::ranges::find(rounds, report::RoundOutcome::kFailed, &report::RoundResult::outcome);
+  const Duration end = history.empty() ? Duration() : history.time(history.size() - 1);
+  const auto [from, to] =
+      failed == rounds.end() ? std::pair(Duration(), end) : std::pair(failed->began, failed->ended);
   std::vector<report::LogQuote> quotes;
-  for (const LogLine& line : lines) {
-    const bool is_last_word = line.is_late && crashed.contains(line.quote.node);
-    std::set<NodeId>& nodes = nodes_with.at(line.shape);
-    if (quotes.size() == kQuotesMax || nodes.empty() || line.alarm < (is_last_word ? 1 : 2)) continue;
-    if (!is_last_word && nodes.size() > 1) continue;
-    quotes.push_back(line.quote);
-    nodes.clear();  // Each shape is quoted once.
+  for (const LogLine& line : unusual_log_lines(run, history, node_names, from, to + kLogDelay)) {
+    if (line.alarm > 0 && quotes.size() < kQuotesMax) quotes.push_back(line.quote);
   }
   return quotes;
 }

@@ -8,11 +8,17 @@
 #include <cstdint>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal::campaign {
+
+/// In a run's folder: when each log had how many lines.
+inline constexpr const char* kLogLinesFile = "log-lines.jsonl";
+/// A line is dated at most this much after it was written.
+inline constexpr Duration kLogDelay = milliseconds(500);
 
 [[nodiscard]] std::string line_shape(std::string_view line);
 
@@ -24,24 +30,31 @@ namespace ordeal::campaign {
 struct LogLine {
   report::LogQuote quote;
   std::string shape;
-  std::filesystem::path file;
-  std::uint64_t offset = 0;
+  std::optional<Duration> at;  ///< on the history's clock. None: its log has no times
   /// 2 if it speaks of an exception, corruption or the like, and 1 for a mere error.
   int alarm = 0;
   bool is_late = false;  ///< among the last lines of its log, perhaps again
 };
-/// In the order of each log. Ordeal's own lines and the frames of stack traces are left out.
-[[nodiscard]] std::vector<LogLine> read_log_lines(const std::filesystem::path& run,
-                                                  const std::vector<std::string>& node_names);
-/// The size that each log has now.
-[[nodiscard]] std::map<std::filesystem::path, std::uint64_t> log_sizes(const std::filesystem::path& run);
+/// In the order of each log. Ordeal's own lines, the frames of stack traces and lines before `from` are left
+/// out.
+[[nodiscard]] std::vector<LogLine> read_log_lines(const std::filesystem::path& logs,
+                                                  const std::vector<std::string>& node_names,
+                                                  Duration from = Duration());
 
 /// Puts the most telling first: alarms, and what a crashed node said last.
 void rank_log_lines(std::vector<LogLine>& lines, const HistoryTable& history);
 
-/// For a run by itself: a few alarming lines that only one node has, or that a node wrote before it crashed.
+/// The lines between two times whose shape no log had before the first fault. The most telling come first,
+/// and each shape comes once. Of logs without times, it takes the alarms that only one node has.
+[[nodiscard]] std::vector<LogLine> unusual_log_lines(const std::filesystem::path& run,
+                                                     const HistoryTable& history,
+                                                     const std::vector<std::string>& node_names,
+                                                     Duration from, Duration to);
+
+/// A few of those, from the first round that failed.
 [[nodiscard]] std::vector<report::LogQuote> quote_logs(const std::filesystem::path& run,
                                                        const HistoryTable& history,
-                                                       const std::vector<std::string>& node_names);
+                                                       const std::vector<std::string>& node_names,
+                                                       const std::vector<report::RoundResult>& rounds = {});
 
 }  // namespace ordeal::campaign

@@ -118,7 +118,10 @@ Status choose_system(const PlanOptions& options, const std::string& given, Plan&
     const Result<std::string> found =
         find_system_beside(plan.system.folder, options.beside.value_or(options.plan_file));
     if (!found.ok()) return found.error();
-    plan.system.folder = *found;
+    // The plan may lie behind a link, from which `..` leads elsewhere.
+    std::error_code error;
+    const bool goes_up = plan.system.folder.starts_with("..");
+    plan.system.folder = goes_up ? std::filesystem::weakly_canonical(*found, error).string() : *found;
   }
   for (const std::string& setting : options.settings) {
     const std::size_t sign = setting.find('=');

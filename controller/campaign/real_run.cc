@@ -1,12 +1,14 @@
 #include "controller/campaign/real_run.h"
 
 #include "checkers/driver/driver.h"
+#include "common/text_parts.h"
 #include "controller/campaign/assertion_log.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
+#include "controller/campaign/request_log.h"
 #include "controller/campaign/round_logs.h"
 #include "controller/env/application.h"
 #include "controller/env/beside.h"
@@ -78,6 +80,7 @@ report::RunInfo describe(const CampaignOptions& options, const std::filesystem::
   info.workload = options.plan.workload.name;
   info.nodes = options.plan.nodes;
   info.node_names = options.plan.system.node_names;
+  info.system_folder = options.plan.system.folder;
   info.plants = options.plan.plants;
   info.versions = report::build_versions();
   if (options.attach.empty() && options.place->runs_local_programs) {
@@ -137,7 +140,8 @@ class Campaign {
         observer_(observer),
         run_(std::move(run)),
         secrets_(options.system->secrets()),
-        folders_{run_.path(), options.programs, !secrets_.empty()} {}
+        folders_{run_.path(), options.programs, !secrets_.empty()},
+        requests_(options.attach.empty() || options.records_replies) {}
 
   Result<RunResult> execute() {
     info_ = describe(options_, run_.path());
@@ -149,8 +153,11 @@ class Campaign {
     if (!driven.ok()) return driven.error();
     if (!closed.ok()) observer_.note(NoteKind::kCleanup, closed.error().message);
     Result<RunResult> result = judge();
+    const bool is_invalid = result.ok() && result->verdict.verdict == report::RunVerdict::kInvalid;
+    if (Status kept = is_invalid ? requests_.write(*result, endpoints_, secrets_) : Status(); !kept.ok())
+      observer_.note(NoteKind::kCleanup, kept.error().message);
     if (!cluster_) return result;
-    if (result.ok() && result->verdict.verdict == report::RunVerdict::kInvalid) save_data();
+    if (is_invalid) save_data();
     for (const std::string& left : cluster_->remove_data()) observer_.note(NoteKind::kCleanup, left);
     return result;
   }
@@ -174,6 +181,7 @@ class Campaign {
     env::ClusterOptions cluster_options;
     if (Status described = options_.system->describe_nodes(plan, folders_, cluster_options); !described.ok())
       return described.error();
+    named_paths_ = cluster_options.system.private_tmp.value_or("");
     cluster_options.nodes = plan.nodes;
     cluster_options.node_names = plan.system.node_names;
     cluster_options.plan = &plan;
@@ -220,13 +228,30 @@ class Campaign {
                     kSavedBytesMax >> 20U));
   }
 
-  /// For a start that failed.
-  void point_to_private_folders() {
-    if (cluster_->mounts_of(NodeId(1)).empty() || env::interrupts() > 0) return;
-    observer_.note(
-        NoteKind::kSetup,
-        "note: each node has a /tmp and a /run of its own. If the system needs the machine's, add "
-        "`private_tmp: false` to system.yaml. To pass a file to the client program, use {{shared}}");
+  /// For a start that failed: the last words of the nodes, unless `error` has them already.
+  std::string explain_start(const std::string& error) {
+    constexpr std::size_t kQuotesMax = 6;
+    if (env::interrupts() > 0) return {};
+    std::vector<LogLine> lines = read_log_lines(folders_.logs(), info_.node_names);
+    std::ranges::reverse(lines);
+    rank_log_lines(lines, {});
+    std::set<std::string> shapes;
+    std::string quotes;
+    for (const auto& [quote, shape, at, alarm, is_late] : lines) {
+      if (is_late && shapes.size() < kQuotesMax && shapes.insert(shape).second &&
+          error.find(quote.text) == std::string::npos)
+        quotes += fmt::format("\nlog of {}: {}", node_name(quote.node), quote.text);
+    }
+    std::error_code ignored;  // Ignored: the run's folder exists.
+    const std::string said = replace_all(error + quotes + named_paths_,
+                                         std::filesystem::canonical(run_.path(), ignored).string(), "");
+    if (!cluster_->mounts_of(NodeId(1)).empty() &&
+        (said.find("/tmp/") != std::string::npos || said.find("/run/") != std::string::npos))
+      observer_.note(
+          NoteKind::kSetup,
+          "note: each node has a /tmp and a /run of its own. If the system needs the machine's, add "
+          "`private_tmp: false` to system.yaml. To pass a file to the client program, use {{shared}}");
+    return quotes;
   }
 
   /// Cluster up, load and faults, cluster down.
@@ -243,10 +268,11 @@ class Campaign {
     const Result<env::Connection> connection =
         options_.system->connect(plan, folders_, *cluster_,
                                  [this](const std::string& text) { observer_.note(NoteKind::kSetup, text); });
-    if (!connection.ok()) {
-      point_to_private_folders();
-      return connection.error();
-    }
+    if (!connection.ok())
+      return Error{connection.error().code,
+                   connection.error().message + explain_start(connection.error().message)};
+    requests_.add(kSetUpCalls, connection->set_up_calls);
+    endpoints_ = cluster_->endpoints();
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
@@ -264,8 +290,10 @@ class Campaign {
     watch(loop, *connection, *cluster_, start);
     end_ = os::monotonic_now();
     summary_ = loop.summary();
-    if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0)
-      point_to_private_folders();
+    if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0) {
+      for (const std::string& quote : split_at<std::string>(explain_start(""), "\n"))
+        observer_.note(NoteKind::kSetup, quote);
+    }
     real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop.workload())};
     real_.faults_left_out = env::left_out_text(plan);
     if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();
@@ -273,6 +301,9 @@ class Campaign {
     const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     round_logs_.count_lines();
+    // Ignored: the logs then have no times.
+    if (const std::string times = round_logs_.print_times(); !times.empty())
+      static_cast<void>(os::replace_file(run_.path() / kLogLinesFile, times, os::Durable::kNo).ok());
     if (assertions_) assertions_->follow(end_ - start);
     report::remove_live(run_.path());
     if (!calls_saved.ok()) return calls_saved;
@@ -308,7 +339,8 @@ class Campaign {
 
   void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster, MonotonicTime start) {
     env::DriverHooks hooks;
-    hooks.on_history = [&](std::span<const Op> operations) {
+    hooks.on_history = [&](std::span<const Op> events) {
+      const std::vector<Op> operations = requests_.take(events);
       if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
       secrets_.empty() ? recorder_->append(operations) : recorder_->append(masks_.mask(operations, secrets_));
     };
@@ -376,7 +408,7 @@ class Campaign {
     verdict::Decision decision = decide_run(&options_.plan, input);
     if (masks_.any()) input.history = *std::move(history);
     if (decision.verdict == report::RunVerdict::kInvalid && !options_.plan.maelstrom)
-      input.log_lines = quote_logs(run_.path(), input.history, input.info.node_names);
+      input.log_lines = quote_logs(run_.path(), input.history, input.info.node_names, decision.rounds);
     if (!options_.is_brief || decision.verdict != report::RunVerdict::kValid)
       input.round_logs = round_logs_.excerpts(env::RunFolders{run_.path(), ""}.logs(), decision.rounds);
     input.summary.progress = masked(std::move(input.summary.progress), secrets_);
@@ -395,6 +427,9 @@ class Campaign {
   const env::Secrets& secrets_;
   HistoryMasks masks_;
   env::RunFolders folders_;
+  RequestLog requests_;
+  std::vector<env::Endpoint> endpoints_;
+  std::string named_paths_;  ///< System::private_tmp
   report::RunInfo info_;
   std::unique_ptr<env::Cluster> cluster_;
   bool may_listen_ = false;  ///< to the nodes' file calls

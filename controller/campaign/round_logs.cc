@@ -1,5 +1,6 @@
 #include "controller/campaign/round_logs.h"
 
+#include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/report/encode.h"
@@ -65,6 +66,18 @@ void RoundLogs::count_lines() {
     }
     if (stream.fail()) log.sizes.clear();  // A shorter file has replaced it.
   }
+}
+
+std::string RoundLogs::print_times() const {
+  std::string text;
+  for (const Log& log : logs_) {
+    for (const Size& size : log.sizes)
+      text += print_json(Value::Map{{"log", log.file.string()},
+                                    {"time", size.at.ns()},
+                                    {"lines", static_cast<std::int64_t>(size.lines)}}) +
+              "\n";
+  }
+  return text;
 }
 
 std::uint64_t RoundLogs::Log::lines_at(Duration time) const {

@@ -21,6 +21,8 @@ class RoundLogs {
   void note_sizes(Duration now);
   /// Call it after the last note, and before secrets are masked, which changes the sizes.
   void count_lines();
+  /// As kLogLinesFile has them. Requires: count_lines.
+  [[nodiscard]] std::string print_times() const;
   /// For ReportInput::round_logs. `stored` is the folder of the masked logs.
   [[nodiscard]] std::map<std::uint32_t, std::vector<report::LogQuote>> excerpts(
       const std::filesystem::path& stored, const std::vector<report::RoundResult>& rounds) const;

@@ -14,6 +14,8 @@ namespace ordeal::cli {
 [[nodiscard]] std::vector<std::string> words_after_program(const std::vector<std::string>& argv);
 
 void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
+void add_shrink_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
+void add_export_command(CLI::App& app, std::function<int()>& chosen);
 void add_serve_command(CLI::App& app, std::function<int()>& chosen);
 void add_player_command(CLI::App& app, std::function<int()>& chosen);
 /// `ordeal maelstrom test`: Maelstrom's command line (docs/guides/maelstrom.md).

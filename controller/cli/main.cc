@@ -190,6 +190,8 @@ int run_program(int argc, char** argv) {
   Commands commands;
   commands.add_run(app, argc, argv);
   add_search_command(app, commands.run.argv, commands.chosen);
+  add_shrink_command(app, commands.run.argv, commands.chosen);
+  add_export_command(app, commands.chosen);
   commands.add_sim(app);
   add_player_command(app, commands.chosen);
   commands.add_check(app);

@@ -132,8 +132,9 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
                            Duration checking) {
   switch (verdict) {
     case report::RunVerdict::kInvalid:
-      return "open the report in a browser. It explains the violation, and has a command that repeats the "
-             "run";
+      return "open the report in a browser. To report the bug, run `ordeal shrink` and `ordeal export` on "
+             "the "
+             "run's folder";
     case report::RunVerdict::kVacuous:
       return "this run proves nothing. Remove the causes that are marked vacuous above, and run it again";
     case report::RunVerdict::kUnknown:
@@ -224,6 +225,7 @@ Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
                                        const RunCommandOptions& options) {
   env::HandOver runs;
   if (is_verbose()) runs.flags.emplace_back("--verbose");
+  if (options.records_replies) runs.flags.emplace_back("--record-replies");
   runs.dry_run = options.dry_run;
   runs.is_shard = options.shard.has_value();
   runs.exports_metrics = !options.metrics.address.empty();
@@ -274,6 +276,10 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
                    "Do not ask for confirmation with --attach or --hosts. Ordeal asks only if standard input "
                    "is a terminal.");
   command.add_flag(
+      "--record-replies", options.records_replies,
+      "With --attach, store the system's real replies to the requests that show a violation. They may "
+      "hold real data.");
+  command.add_flag(
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");
   add_text(command, "--store", "FOLDER", options.store, "Save runs in this folder. Default: store.");
@@ -322,6 +328,7 @@ int run_command(const RunCommandOptions& given) {
   run.store = options.store;
   run.check_seconds = options.check_seconds;
   run.argv = options.argv;
+  run.records_replies = options.records_replies;
   if (Status status = campaign::load_system(run); !status.ok()) return refuse_run(status.error());
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());

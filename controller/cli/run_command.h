@@ -19,6 +19,7 @@ struct RunCommandOptions {
   std::string attach;       ///< a cluster that runs already; empty: one is started
   bool dry_run = false;     ///< say what would be done, and start nothing
   bool yes = false;         ///< use the user's nodes or machines without asking
+  bool records_replies = false;
   env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;

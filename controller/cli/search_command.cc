@@ -42,11 +42,16 @@ struct SearchFlags {
 };
 
 Result<env::Place> find_search_place(SearchFlags& flags) {
-  if (flags.environment.empty()) flags.environment = campaign::usual_environment(flags.plan);
+  const bool is_guessed = flags.environment.empty();
+  if (is_guessed) flags.environment = campaign::usual_environment(flags.plan);
   env::Place place = *env::find_place(flags.environment.empty() ? env::kDefaultPlace : flags.environment);
   // A search goes on after each run, so its controller stays here.
   if (place.configure != nullptr) place.configure(place, flags.places, "", /*here=*/true);
-  if (Status fit = check_kubernetes_options(flags.places, place, std::nullopt); !fit.ok()) return fit.error();
+  if (Status fit = check_kubernetes_options(flags.places, place, std::nullopt); !fit.ok()) {
+    // A system that cannot be read does not lead to its environment either.
+    const Result<campaign::MadePlan> made = is_guessed ? campaign::make_plan(flags.plan) : fit.error();
+    return made.ok() ? fit.error() : made.error();
+  }
   print_location(place);
   return place;
 }

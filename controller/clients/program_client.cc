@@ -18,7 +18,8 @@ namespace {
 /// Longer than the program was given, so that its own time-out comes first.
 constexpr Duration kGrace = seconds(1);
 
-constexpr std::size_t kErrorBytesMax = 1000;
+constexpr std::size_t kTextBytesMax = 1000;
+constexpr std::size_t kCallsMax = 15;
 
 bool is_transaction(const Op& op) {
   return op.key.is_nil() && op.value.as_list() != nullptr;
@@ -40,17 +41,35 @@ bool asks_for_value(const Op& op) {
   return false;
 }
 
+std::string shortened(const Value* member) {
+  if (member == nullptr || member->is_nil()) return {};
+  const std::string* given = member->as_string();
+  std::string text = given == nullptr ? print_json(*member) : is_utf8(*given) ? *given : printable(*given);
+  if (text.size() <= kTextBytesMax) return text;
+  std::size_t kept = kTextBytesMax;
+  while (utf8_sequence(std::string_view(text).substr(kept)) == 0) --kept;
+  return fmt::format("{}... ({} bytes)", text.substr(0, kept), text.size());
+}
+
 }  // namespace
 
 std::string error_in_answer(const Value& answer) {
-  const Value* error = answer.find("error");
-  if (error == nullptr || error->is_nil()) return {};
-  const std::string* given = error->as_string();
-  std::string text = given == nullptr ? print_json(*error) : is_utf8(*given) ? *given : printable(*given);
-  if (text.size() <= kErrorBytesMax) return text;
-  std::size_t kept = kErrorBytesMax;
-  while (utf8_sequence(std::string_view(text).substr(kept)) == 0) --kept;
-  return fmt::format("{}... ({} bytes)", text.substr(0, kept), text.size());
+  return shortened(answer.find("error"));
+}
+
+Value calls_in_answer(const Value& answer) {
+  Value::List calls;
+  for (const Value& call : detail_list(answer, kCallsMember)) {
+    Value::Map texts;
+    for (const char* name : {"command", "request", "reply"}) {
+      if (std::string text = shortened(call.find(name)); !text.empty()) texts[name] = std::move(text);
+    }
+    // The last call decides the outcome.
+    if (calls.size() == kCallsMax) calls.back() = Value::Map{{"request", Value("further calls")}};
+    if (calls.size() > kCallsMax) calls.pop_back();
+    calls.emplace_back(std::move(texts));
+  }
+  return calls.empty() ? Value() : Value(std::move(calls));
 }
 
 bool says_not_applied(const Value& answer) {
@@ -164,6 +183,8 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   // Who had to ask another node, such as the primary, says which.
   const NodeId told = parsed.ok() ? parse_node_name(detail_text(*parsed, "node")) : kNoNode;
   if (told != kNoNode) outcome.node = told;
+  if (Value calls = parsed.ok() ? calls_in_answer(*parsed) : Value(); !calls.is_nil())
+    outcome.extra[kCallsMember] = std::move(calls);
   return outcome;
 }
 
@@ -188,7 +209,7 @@ void ProgramClient::end(Now now, ClientOutcome outcome, ClientOutput& output) {
   outcome.safe_to_repeat = open_->op.f == "read";  // Ordeal cannot know whether a system has sessions.
   if (options_.verbatim) {
     // A checker program can then work from the completions alone.
-    outcome.extra = open_->op.extra;
+    outcome.extra.insert(open_->op.extra.begin(), open_->op.extra.end());
     if (outcome.type != OpType::kOk) outcome.value = open_->op.value;
   }
   open_.reset();

@@ -32,6 +32,10 @@ struct ProgramClientOptions {
 
 /// An answer's `error`, shortened. One that is not a text becomes its JSON. Empty if there is none.
 [[nodiscard]] std::string error_in_answer(const Value& answer);
+/// The member of an answer, and of its completion until that is recorded, that has the real requests.
+inline constexpr const char* kCallsMember = "calls";
+/// A list of maps of texts: `command`, `request` and `reply`. It is shortened, and nil if there are none.
+[[nodiscard]] Value calls_in_answer(const Value& answer);
 /// Whether an answer says by its `value` or `error` that a conditional operation did not take effect.
 [[nodiscard]] bool says_not_applied(const Value& answer);
 

@@ -101,6 +101,7 @@ struct RunInfo {
   bool history_masked = false;
   std::vector<ComponentInfo> components = {};  ///< empty: the system is not an application
   std::vector<RoundSpan> rounds = {};          ///< those that began
+  std::string system_folder = {};              ///< of which the run has a copy; empty: none, or not recorded
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.

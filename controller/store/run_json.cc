@@ -98,6 +98,7 @@ static void json_fields(JsonFields& json, RunInfo& info) {
   json.field_if_set("counts", info.counts);
   json.field_if_set("node_names", info.node_names);
   json.field_if_set("history_masked", info.history_masked);
+  json.field_if_set("system_folder", info.system_folder);
   json.field_if_set("components", info.components);
   json.field_if_set("rounds", info.rounds);
 }

@@ -58,6 +58,7 @@ struct Connection {
   std::function<std::optional<std::string>()> workload_shortfall = {};
   /// Optional. Adds the system's own faults to those of the environment.
   std::function<FaultInjectorFactory(FaultInjectorFactory)> add_own_faults = {};
+  Value set_up_calls = {};  ///< as calls_in_answer gives them
 
   void also_on_event(std::function<void(const Op&)> next) {
     on_event = [first = std::move(on_event), next = std::move(next)](const Op& event) {

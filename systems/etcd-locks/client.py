@@ -13,6 +13,7 @@ RENEWS_WHILE_WAITING = sys.argv[2] == "always"
 LEASE_SECONDS = 2
 WORK_SECONDS = 0.1
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -26,8 +27,12 @@ def encode(text: str) -> str:
 def call(op: dict, path: str, seconds: float = 0, **body: Any) -> dict:
     url = f"http://{op['nodes'][op['node']]}:2379/v3/{path}"
     limit = seconds or max(0.01, op["deadline"] - time.monotonic())
+    made = {"command": f"curl -sS -m 9 {url} -d '{json.dumps(body)}'"}
+    if threading.current_thread() is threading.main_thread():
+        calls.append(made)
     with OPENER.open(url, json.dumps(body).encode(), limit) as reply:
-        return json.loads(reply.readline())
+        made["reply"] = reply.readline().decode()
+    return json.loads(made["reply"])
 
 
 class Lock:
@@ -109,4 +114,5 @@ for line in sys.stdin:
         answer = {"type": "fail", "error": str(refusal)}
     except Exception as problem:
         answer["error"] = f"{type(problem).__name__}: {problem}"
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

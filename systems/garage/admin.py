@@ -7,15 +7,19 @@ import sys
 from typing import Any, Optional
 
 KEY, SECRET = "GK" + "1" * 24, "2" * 64
+calls: list[dict] = []
 
 
 def send(host: str, port: int, method: str, path: str, body: Optional[str], headers: dict[str, str],
          seconds: float) -> tuple[int, str]:
     connection = http.client.HTTPConnection(host, port, timeout=seconds)
+    calls.append({"request": f"{method} http://{host}:{port}{path} {(body or '').strip()}"})
     try:
         connection.request(method, path, body, headers)
         reply = connection.getresponse()
-        return reply.status, reply.read().decode()
+        text = reply.read().decode()
+        calls[-1]["reply"] = f"{reply.status} {text.strip()[:2000]}"
+        return reply.status, text
     finally:
         connection.close()
 

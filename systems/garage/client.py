@@ -81,4 +81,5 @@ for line in sys.stdin:
         answer = {"type": "fail", "error": str(refusal)}
     except (OSError, http.client.HTTPException, RuntimeError, ValueError, KeyError) as problem:
         answer = {"type": "info", "error": str(problem)}
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": admin.calls, **answer}), flush=True)
+    admin.calls.clear()

@@ -26,10 +26,19 @@ parser.add_argument("--for-update", choices=["true", "false"], default="false")
 parser.add_argument("--galera", action="store_true")
 flags = parser.parse_args()
 connections: dict[str, Any] = {}
+calls: list[dict] = []
 
 
 class Refused(Exception):
     """The operation certainly did not take effect."""
+
+
+class TellingCursor(pymysql.cursors.Cursor):
+    def execute(self, query: str, args: Any = None) -> int:
+        calls.append({"request": self.mogrify(query, args)})
+        count = super().execute(query, args)
+        calls[-1]["reply"] = str(self._rows)[:2000] if self.description else f"{count} rows affected"
+        return count
 
 
 def connect(op: dict, node: str) -> Any:
@@ -112,9 +121,10 @@ def run(op: dict) -> Any:
     try:
         if address not in connections:
             connections[address] = connect(op, op["node"])
-        result = execute(connections[address].cursor(), op)
+        result = execute(connections[address].cursor(TellingCursor), op)
     except pymysql.Error as error:  # COMMIT was not sent, and never will be.
         raise Refused(str(error)) from error
+    calls.append({"request": "commit"})
     connections[address].commit()
     return result
 
@@ -141,4 +151,5 @@ for line in sys.stdin:
         undone = isinstance(problem, Refused) or problem.args[:1] == (ROLLED_BACK,)
         answer = {"type": "fail" if undone else "info", "error": str(problem)}
         roll_back(request["nodes"][request["node"]])
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

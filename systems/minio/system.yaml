@@ -2,13 +2,12 @@
 version: 1
 name: minio
 nodes: 4
-lists: {drives: {each: "http://{{host}}:9000{{shared}}/{{name}}/drive", between: " "}}
+lists: {drives: {each: "http://{{host}}:9000{{data}}/drive", between: " "}}
 needs: {minio: micromamba install -c conda-forge minio-server, python3: apt-get install python3}
 node:
   environment: {MINIO_ROOT_USER: ordeal, MINIO_ROOT_PASSWORD: only-for-tests, MINIO_UPDATE: "off", MINIO_BROWSER: "off",
                 MINIO_CALLHOME_ENABLE: "off", MINIO_CI_CD: "1", HOME: "{{data}}", MINIO_VOLUMES: "{{drives}}"}
-  # All nodes need the same list of drives, but only its own node knows {{data}}.
-  before_first_start: [{run: [mkdir, -p, "{{data}}/drive"]}, {run: [ln, -sfn, "{{data}}", "{{shared}}/{{name}}"]}]
+  before_first_start: [{run: [mkdir, -p, "{{data}}/drive"]}]
   processes:
     minio: [minio, server, --address, "{{ip}}:9000"]
   version: [minio, --version]

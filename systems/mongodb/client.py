@@ -5,7 +5,7 @@ import sys
 from typing import Any, Optional
 
 import pymongo
-from pymongo import errors
+from pymongo import errors, monitoring
 from pymongo.read_concern import ReadConcern
 from pymongo.write_concern import WriteConcern
 
@@ -14,10 +14,26 @@ write_concern = WriteConcern(w=1 if w == "1" else w, j=journal == "true")
 connections: dict = {}
 primary: Optional[str] = None
 node_by_name: dict = {}
+calls: list[dict] = []
 
 
 class Refused(Exception):
     """The operation certainly did not take effect."""
+
+
+class Teller(monitoring.CommandListener):
+    def started(self, event: Any) -> None:
+        calls.append({"request": self.text_of(event.command)})
+
+    def succeeded(self, event: Any) -> None:
+        calls.append({"reply": self.text_of(event.reply)})
+
+    def failed(self, event: Any) -> None:
+        calls.append({"reply": self.text_of(event.failure)})
+
+    @staticmethod
+    def text_of(document: Any) -> str:
+        return str({name: value for name, value in document.items() if name not in ("lsid", "$clusterTime")})
 
 
 def name_of(error: Exception) -> str:
@@ -29,7 +45,7 @@ def connect(op: dict, node: str) -> Any:
     address = op["nodes"][node]
     if address not in connections:
         connections[address] = pymongo.MongoClient(address, directConnection=True, retryWrites=False,
-                                                   retryReads=False)
+                                                   retryReads=False, event_listeners=[Teller()])
     return connections[address]
 
 
@@ -149,4 +165,5 @@ for line in sys.stdin:
         answer = {"type": "fail" if never_sent or request["f"] == "read" else "info",
                   "error": name_of(problem)}
         primary = None
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

@@ -7,18 +7,27 @@ import json
 import sys
 from typing import Any, Optional
 
-from wire import Link, NobodyListens
+from wire import Link, NobodyListens, Reply
 
 NO_MESSAGE = 10037
 links: dict[str, Link] = {}
+calls: list[dict] = []
 
 
 class Refused(Exception):
     """The operation certainly did not take effect."""
 
 
+def ask(link: Link, subject: str, body: Any) -> Reply:
+    calls.append({"request": f"PUB {subject} {json.dumps(body)}"})
+    reply = link.ask(subject, body)
+    calls[-1]["reply"] = f"{reply.status} {reply.body.decode()}".strip()
+    del calls[1:-8]  # A read makes one for each element.
+    return reply
+
+
 def call(link: Link, subject: str, body: Any = None) -> dict:
-    reply = json.loads(link.ask(subject, body).body)
+    reply = json.loads(ask(link, subject, body).body)
     if "error" in reply and reply["error"].get("err_code") != NO_MESSAGE:
         raise RuntimeError(reply["error"]["description"])
     return reply
@@ -30,7 +39,7 @@ def from_leader(link: Link, wanted: dict) -> Optional[tuple[int, bytes]]:
 
 
 def from_replica(link: Link, wanted: dict) -> Optional[tuple[int, bytes]]:
-    reply = link.ask("$JS.API.DIRECT.GET.S", wanted)
+    reply = ask(link, "$JS.API.DIRECT.GET.S", wanted)
     if reply.status not in ("", "404"):
         raise RuntimeError(f"status {reply.status}")
     return None if reply.status else (int(reply.headers["Nats-Sequence"]), reply.body)
@@ -78,4 +87,5 @@ for line in sys.stdin:
     except (OSError, RuntimeError, ValueError, KeyError) as problem:
         answer["error"] = f"{type(problem).__name__}: {problem}"
         links.clear()  # A timeout may have cut a reply in two.
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

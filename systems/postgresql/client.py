@@ -6,6 +6,7 @@ import select
 import sys
 import time
 import urllib.request
+from typing import Optional
 
 import psycopg2
 import psycopg2.extensions as extensions
@@ -26,6 +27,7 @@ reads, think_ms = (sys.argv[3], float(sys.argv[4])) if sys.argv[3:] else ("prima
 deadline = 0
 connection = None
 readers = {}
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -44,8 +46,21 @@ def wait(waiting):
 extensions.set_wait_callback(wait)
 
 
+class TellingCursor(extensions.cursor):
+    def execute(self, statement: str, values: tuple = ()) -> None:
+        calls.append({"request": self.mogrify(statement, values or None).decode()})
+        super().execute(statement, values or None)
+        calls[-1]["reply"] = self.statusmessage
+
+    def fetchone(self) -> Optional[tuple]:
+        row = super().fetchone()
+        calls[-1]["reply"] = str(row)
+        return row
+
+
 def connect(hosts, **more):
-    return psycopg2.connect(host=",".join(hosts), user="postgres", dbname="postgres", **more)
+    return psycopg2.connect(host=",".join(hosts), user="postgres", dbname="postgres",
+                            cursor_factory=TellingCursor, **more)
 
 
 def is_synchronous_standby(host):
@@ -139,6 +154,7 @@ def run(op):
     except Exception as error:
         raise Refused(str(error)) from error
     del connection.notices[:]
+    calls.append({"request": "commit"})
     connection.commit()
     if any("synchronous replication" in notice for notice in connection.notices):
         raise RuntimeError("committed here, but perhaps not on a standby")
@@ -162,4 +178,5 @@ for line in sys.stdin:
             connection = None
     if "asked" in op:
         answer["node"] = op["asked"]
-    print(json.dumps(answer), flush=True)
+    print(json.dumps({**answer, "calls": calls}), flush=True)
+    calls.clear()

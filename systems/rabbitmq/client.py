@@ -11,6 +11,7 @@ QUEUE_TYPE = sys.argv[1]
 # It stands for every key of the workload `mutex`, so only a plan with one key sees every overlap.
 LOCK = "lock"
 PERSISTENT = 2
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -38,8 +39,16 @@ class Session:
 
     def publish(self, queue: str, body: str) -> None:
         # A message that reaches no queue is confirmed too. `mandatory` turns that into an error.
+        calls.append({"request": f"basic.publish to {queue}, persistent and mandatory: {body}"})
         self.channel.basic_publish(amqp.Message(body, delivery_mode=PERSISTENT), routing_key=queue,
                                    mandatory=True)
+        calls[-1]["reply"] = "basic.ack"
+
+    def get(self, queue: str) -> Any:
+        calls.append({"request": f"basic.get from {queue}"})
+        message = self.channel.basic_get(queue)
+        calls[-1]["reply"] = "basic.get-empty" if message is None else f"basic.get-ok: {message.body}"
+        return message
 
 
 sessions: dict[str, Session] = {}
@@ -85,14 +94,14 @@ def run(op: dict, if_error: dict) -> Any:
         session.publish(key, str(op["value"]))
         return op["value"]
     if f == "dequeue":
-        message = session.channel.basic_get(key)
+        message = session.get(key)
         if message is None:
             return None
         if_error.update(type="ok", value=int(message.body))
         session.channel.basic_ack(message.delivery_tag)
         return int(message.body)
     if f == "acquire":
-        message = session.channel.basic_get(LOCK)
+        message = session.get(LOCK)
         if message is None:
             raise Refused("mismatch")
         held[op["value"]] = session, message.delivery_tag
@@ -122,4 +131,5 @@ for line in sys.stdin:
             answer["error"] = f"{type(problem).__name__}: {problem}"
         while sessions:
             sessions.popitem()[1].connection.collect()
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

@@ -1,6 +1,7 @@
 """The client of Redis behind Sentinel: asks the Sentinel of its node who the master is, and talks to that one."""
 import contextlib
 import json
+import shlex
 import socket
 import sys
 from typing import Optional
@@ -12,6 +13,7 @@ REFUSALS = ("READONLY", "NOREPLICAS", "LOADING", "MASTERDOWN", "MISCONF", "OOM")
 WAIT_FOR = int(sys.argv[1]) if sys.argv[1:] else 0
 connections = {}
 node_by_name: dict = {}
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -52,9 +54,12 @@ class Connection:
 def call(op, host, port, *words):
     """On a connection that is kept while it works."""
     connection = connections.pop((host, port), None) or Connection(host, port, op["timeout_ms"] / 1000)
+    calls.append({"command": shlex.join(map(str, ["redis-cli", "-h", host, "-p", port, *words]))})
     try:
         answer = connection.call(*words)
-    except Refused:
+        calls[-1]["reply"] = str(answer)[:2000]
+    except Refused as refusal:
+        calls[-1]["reply"] = str(refusal)
         connections[host, port] = connection
         raise
     connections[host, port] = connection
@@ -136,4 +141,5 @@ for line in sys.stdin:
         answer.update(type="info", error=f"{type(error).__name__}: {error}")
     if op.get("asked"):
         answer["node"] = op["asked"]
-    print(json.dumps(answer), flush=True)
+    print(json.dumps({**answer, "calls": calls}), flush=True)
+    calls.clear()

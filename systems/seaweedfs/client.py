@@ -7,15 +7,19 @@ from typing import Any, Optional
 MASTER, FILER = 9333, 8888
 ENTRIES_MAX = 10000
 COOKIE_DIGITS = 8
+calls: list[dict] = []
 
 
 def ask(op: dict, port: int, method: str, path: str, body: Optional[str] = None) -> Any:
     """None: the filer has no such file or folder."""
     connection = http.client.HTTPConnection(op["nodes"][op["node"]], port, timeout=op["timeout_ms"] / 1000)
+    curl = f"curl -sS -m 9 -H Accept:application/json -X {method}" + (f" -d {body}" if body else "")
+    calls.append({"command": f"{curl} 'http://{op['nodes'][op['node']]}:{port}{path}'"})
     try:
         connection.request(method, path, body, {"Accept": "application/json"})
         reply = connection.getresponse()
         text = reply.read().decode()
+        calls[-1]["reply"] = f"{reply.status} {text[:2000]}"
     finally:
         connection.close()
     if reply.status == 404 and (port, method) == (FILER, "GET"):
@@ -70,4 +74,5 @@ for line in sys.stdin:
         answer = {"type": "fail", "error": str(refusal)}
     except (OSError, http.client.HTTPException, RuntimeError, ValueError, KeyError) as problem:
         answer = {"type": "info", "error": str(problem)}
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

@@ -1,5 +1,6 @@
 """Asks the requested node, and follows its redirects to the owner of the key."""
 import json
+import shlex
 import sys
 from typing import Any
 
@@ -12,6 +13,7 @@ CHANGES = {"register": "SET", "set": "SADD", "counter": "INCRBY"}
 REFUSALS = ("ASK ", "TRYAGAIN ", "CLUSTERDOWN ", "LOADING ", "MISCONF ", "OOM ", "BUSY ")
 REDIRECTS_MAX = 3
 connections: dict[str, Connection] = {}
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -26,9 +28,12 @@ def ask(op: dict, node: str, *words: object) -> Any:
     except OSError as error:
         raise Refused(f"no connection: {error}") from error
     connection.socket.settimeout(seconds)
+    calls.append({"command": shlex.join(["valkey-cli", "-h", host, *map(str, words)])})
     try:
         reply = connection.ask(*words)
+        calls[-1]["reply"] = str(reply)[:2000]
     except ServerError as error:
+        calls[-1]["reply"] = str(error)
         connections[host] = connection
         raise Refused(error) if str(error).startswith(REFUSALS) else error
     connections[host] = connection
@@ -78,4 +83,5 @@ for line in sys.stdin:
         outcome.update(value=run(request, outcome), type="ok")
     except (Refused, ServerError, OSError) as problem:
         outcome.update(type="fail" if isinstance(problem, Refused) else "info", error=str(problem))
-    print(json.dumps(outcome), flush=True)
+    print(json.dumps({**outcome, "calls": calls}), flush=True)
+    calls.clear()

@@ -2,10 +2,13 @@
 import functools
 import http.client
 import json
+import shlex
 import sys
 from typing import Any, Optional
 
 from api import call
+
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -20,7 +23,11 @@ def root_token() -> str:
 
 def ask(op: dict, method: str, path: str, body: Any = None) -> Optional[dict]:
     """None: there is no such secret."""
-    status, reply = call(op["nodes"][op["node"]], method, path, body, root_token(), op["timeout_ms"] / 1000)
+    host, data = op["nodes"][op["node"]], " -d " + shlex.quote(json.dumps(body)) if body else ""
+    token = f'-H "X-Vault-Token: $(jq -r .root_token {sys.argv[1]})"'
+    calls.append({"command": f"curl -sSL -m 30 {token} -X {method} http://{host}:8200/v1/{path}{data}"})
+    status, reply = call(host, method, path, body, root_token(), op["timeout_ms"] / 1000)
+    calls[-1]["reply"] = f"{status} {json.dumps(reply)}"
     errors = reply.get("errors")
     if status == 404 and method == "GET" and not errors:
         return None
@@ -78,4 +85,5 @@ for line in sys.stdin:
         answer = {"type": "fail", "error": str(refusal)}
     except (OSError, http.client.HTTPException, RuntimeError, ValueError, KeyError) as problem:
         answer["error"] = str(problem)
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

@@ -12,6 +12,7 @@ from kazoo.client import KazooClient
 logging.disable()
 reads, setup = sys.argv[1:3]
 session: Any = None
+calls: list[dict] = []
 
 
 class Refused(Exception):
@@ -54,36 +55,39 @@ def run(op: dict) -> Any:
         if not session.start_async().wait(timeout):
             raise Refused("not connected")
 
-    def wait(call: Any) -> Any:
-        return call.get(timeout=timeout)
+    def wait(name: str, *arguments: Any) -> Any:
+        calls.append({"request": f"{name}{arguments}"})
+        result = getattr(session, name + "_async")(*arguments).get(timeout=timeout)
+        calls[-1]["reply"] = str(result)[:2000]
+        return result
 
     if f == "setup" or (f == "read" and (reads == "quorum" or op.get("final"))):
-        wait(session.set_async("/", b""))
+        wait("set", "/", b"")
     elif f == "read" and reads == "sync":
-        wait(session.sync_async(path))
+        wait("sync", path)
     if f == "setup":
         return None
     if f == "read":
         try:
             if op["workload"] == "set":
-                return [int(child) for child in wait(session.get_children_async(path))]
-            return int(wait(session.get_async(path))[0] or 0) or None
+                return [int(child) for child in wait("get_children", path)]
+            return int(wait("get", path)[0] or 0) or None
         except exceptions.NoNodeError:
             return [] if op["workload"] == "set" else None
     try:
-        wait(session.create_async(path))
+        wait("create", path)
     except exceptions.NodeExistsError:
         pass  # That refusal came through the leader too, so a read that follows it is current.
     if f == "write":
-        wait(session.set_async(path, b"%d" % value))
+        wait("set", path, b"%d" % value)
     elif f == "add":
-        wait(session.create_async(f"{path}/{value}"))
+        wait("create", f"{path}/{value}")
     else:
-        held, stat = wait(session.get_async(path))
+        held, stat = wait("get", path)
         if (int(held or 0) or None) != value[0]:
             raise Refused("mismatch")
         try:
-            wait(session.set_async(path, b"%d" % value[1], stat.version))
+            wait("set", path, b"%d" % value[1], stat.version)
         except exceptions.BadVersionError:
             raise Refused("BadVersion") from None
     return value
@@ -99,4 +103,5 @@ for line in sys.stdin:
         answer = {"type": "fail" if request["f"] in ("read", "status") else "info",
                   "error": type(error).__name__}
         forget_session()
-    print(json.dumps({"id": request["id"], **answer}), flush=True)
+    print(json.dumps({"id": request["id"], "calls": calls, **answer}), flush=True)
+    calls.clear()

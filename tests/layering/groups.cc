@@ -25,6 +25,7 @@ constexpr std::array kMembers = {
     Member{"controller/experiments", Group::kApplication},
     Member{"controller/learn", Group::kApplication},
     Member{"controller/report/experiments", Group::kApplication},
+    Member{"controller/reproduce", Group::kApplication},
     Member{"controller/search", Group::kApplication},
     Member{"controller/shards", Group::kApplication},
     Member{"controller/ticks", Group::kApplication},

@@ -37,6 +37,7 @@ namespace {
 
 constexpr Duration kReadTimeout = seconds(30);
 constexpr std::size_t kTestOutputBytesMax = 8000;
+constexpr std::size_t kReplyBytesMax = 2000;
 /// The first `setup` ends this much before Ordeal's own wait, so that its message is the one that counts.
 constexpr Duration kBeforeStartLimit = milliseconds(800);
 
@@ -55,6 +56,14 @@ Value::Map ok_with(Value value) {
 /// A command that fails may have done its work.
 Value::Map outcome_of(const std::string& error) {
   return error.empty() ? Value::Map{{"type", Value("ok")}} : Value::Map{{"type", "info"}, {"error", error}};
+}
+
+Value::Map outcome_of(const CommandResult& result) {
+  Value::Map answer = outcome_of(result.error());
+  const std::string reply =
+      result.ok() ? "exit code 0\n" + result.batch.output.substr(0, kReplyBytesMax) : result.error();
+  answer["calls"] = Value::List{Value::Map{{"command", result.command}, {"reply", printable(reply)}}};
+  return answer;
 }
 
 /// Adds a write to a list of [first, last, count].
@@ -94,7 +103,7 @@ class CommandClient {
     const CommandShell shell(settings_, request);
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
-    if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline).error());
+    if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline));
     if (f == kReach) return outcome_of(reach(request, deadline));
     if (f == kSetUpAgain && shell.has("setup")) return outcome_of(shell.run("setup", "", deadline).error());
     if (f == kCountMarks) return count(shell, request.find("value"), deadline);
@@ -120,10 +129,11 @@ class CommandClient {
   }
 
   /// kInvalidArgument: trying again will not help.
-  [[nodiscard]] static Status try_command(const CommandShell& shell, const std::string& name,
-                                          MonotonicTime end) {
+  [[nodiscard]] Status try_command(const CommandShell& shell, const std::string& name, MonotonicTime end) {
     const CommandResult result =
         shell.run(name, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
+    // Without its output, which is often a token.
+    if (name == "setup") set_up_calls_ = {Value::Map{{"command", result.command}}};
     // A `read` may fail for a mark that does not exist.
     if (result.ok() || (name == "read" && result.is_bounded && !result.batch.is_missing)) return {};
     const std::string text = fmt::format("`{}` {}", name, result.error());
@@ -174,7 +184,7 @@ class CommandClient {
     if (status.ok()) {
       std::vector<std::string> notes = databases_.describe();
       notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
-      return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}};
+      return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}, {"calls", set_up_calls_}};
     }
     // The last try has little time, so what an earlier one said tells more.
     if (os::monotonic_now() < *setup_end_ || setup_error_.empty()) setup_error_ = status.error().message;
@@ -272,6 +282,7 @@ class CommandClient {
   std::optional<MonotonicTime> setup_end_;
   std::size_t setups_ = 0;
   std::string setup_error_;
+  Value::List set_up_calls_;
 };
 
 }  // namespace

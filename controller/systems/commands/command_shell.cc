@@ -2,6 +2,7 @@
 
 #include "checkers/detail_members.h"
 #include "common/quantity.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
 #include "node/supervisor/assertion.h"
@@ -55,6 +56,19 @@ void restore(const std::map<std::filesystem::path, std::string>& files) {
     const Result<std::string> now = os::read_file(path, text.size());
     if (!now.ok() || *now != text) std::ofstream(path, std::ios::binary) << text;
   }
+}
+
+std::string command_text(const std::vector<std::string>& words, std::span<const std::string> variables) {
+  std::string text;
+  for (const std::string& word : words) text += " '" + replace_all(word, "'", R"('\'')") + "'";
+  std::string assignments;
+  for (const std::string& variable : variables) {
+    const std::string name = variable.substr(0, variable.find('='));
+    // A script of the folder may use the two main ones.
+    if (name == "URL" || name == "MARK" || text.find(name) != std::string::npos)
+      assignments += " " + variable;
+  }
+  return (assignments + text).substr(1);
 }
 
 }  // namespace
@@ -138,6 +152,8 @@ CommandResult CommandShell::run(const std::string& name, std::string mark, Monot
       name == "setup" ? small_files(settings_.folder) : std::map<std::filesystem::path, std::string>();
   CommandResult result{env::run_batch_program(program, "", kCommandBytesMax,
                                               [deadline] { return os::monotonic_now() >= deadline; })};
+  result.command = command_text(settings_.lines.at(name),
+                                std::span(program.environment).subspan(settings_.secrets.size()));
   result.is_bounded = result.ok() || result.batch.bad_exit_code || result.batch.is_missing;
   if (!result.ok()) restore(before);
   collect_assertions(assertions, settings_.assertions);

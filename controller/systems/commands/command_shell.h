@@ -15,7 +15,8 @@ void find_marks(std::string_view text, std::string_view prefix,
 
 struct CommandResult {
   env::BatchOutput batch;
-  bool is_bounded = true;  ///< false: it was killed, for its time or for its output
+  bool is_bounded = true;    ///< false: it was killed, for its time or for its output
+  std::string command = {};  ///< for a shell, with the variables that it names
 
   [[nodiscard]] bool ok() const { return batch.problem.empty(); }
   /// One line. Empty if it succeeded.

@@ -1,7 +1,9 @@
 #include "controller/systems/http/http_client.h"
 
 #include "checkers/detail_members.h"
+#include "common/byte_text.h"
 #include "common/check.h"
+#include "common/text_parts.h"
 #include "os/certificates.h"
 #include "os/clocks.h"
 
@@ -20,6 +22,7 @@ namespace ordeal::http_system {
 namespace {
 
 constexpr std::size_t kBodyBytesMax = std::size_t{1} << 20U;
+constexpr std::size_t kReplyBytesMax = 2000;
 
 struct Destination {
   std::string name;  ///< n1, or "the URL"
@@ -84,15 +87,15 @@ Failure failure_of_transfer(CURL* easy, CURLcode code) {
   }
 }
 
-/// None: the response was as expected. `status` is set if there was a response.
-std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout, long& status) {
+/// None: the response was as expected. `status` and `body` are set if there was a response.
+std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout, long& status,
+                           std::string& body) {
   using List = std::unique_ptr<curl_slist, void (*)(curl_slist*)>;
   const auto list_of = [](const std::string& line) {
     return List(line.empty() ? nullptr : curl_slist_append(nullptr, line.c_str()), &curl_slist_free_all);
   };
   const List headers = list_of(settings.header);
   const List route = list_of(to.route);
-  std::string body;
   const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), &curl_easy_cleanup);
   CURL* easy = handle.get();
   ORDEAL_CHECK(easy != nullptr);
@@ -123,6 +126,13 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
   if (body.find(settings.text) == std::string::npos)
     return Failure{"the response lacks the expected text", "path and text"};
   return std::nullopt;
+}
+
+std::string curl_command(const Settings& settings, const Destination& to) {
+  const auto word = [](const std::string& text) { return " '" + replace_all(text, "'", R"('\'')") + "'"; };
+  return fmt::format("curl -i{}{}{}{}", settings.verifies ? "" : " -k",
+                     settings.header.empty() ? "" : R"( -H "$HEADER")",
+                     to.route.empty() ? "" : " --connect-to" + word(to.route), word(to.url));
 }
 
 Value::Map failed_with(const std::string& error) {
@@ -160,9 +170,14 @@ Value::Map Client::answer(const Value& request) {
                    : destination_of_node(*settings_, node,
                                          nodes == nullptr ? std::string() : detail_text(*nodes, node));
   long status = 0;
-  const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status);
-  if (!failure) return succeeded();
-  return {{"type", failure->is_unanswered ? "info" : "fail"}, {"error", failure->error}};
+  std::string body;
+  const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
+  Value::Map answer = succeeded();
+  if (failure) answer = {{"type", failure->is_unanswered ? "info" : "fail"}, {"error", failure->error}};
+  const std::string reply =
+      status == 0 ? "" : fmt::format("{} {}", status, printable(body.substr(0, kReplyBytesMax)));
+  answer["calls"] = Value::List{Value::Map{{"command", curl_command(*settings_, to)}, {"reply", reply}}};
+  return answer;
 }
 
 Value::Map Client::set_up(const Value& request) {
@@ -179,7 +194,8 @@ Value::Map Client::set_up(const Value& request) {
   std::set<long> statuses;
   for (const Destination& to : all) {
     long status = 0;
-    const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status);
+    std::string body;
+    const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
     statuses.insert(status);
     if (!failure) continue;
     if (os::monotonic_now() < *first_setup_ + settings_->wait)

@@ -1,0 +1,382 @@
+#include "controller/reproduce/export.h"
+
+#include "checkers/formats/json_text.h"
+#include "common/text_parts.h"
+#include "controller/campaign/check_report.h"
+#include "controller/campaign/plan_file.h"
+#include "controller/campaign/request_log.h"
+#include "controller/plan/system_kind.h"
+#include "controller/reproduce/redactor.h"
+#include "controller/store/run_json.h"
+#include "controller/store/store.h"
+#include "controller/systems/credentials.h"
+#include "controller/systems/external/system_components.h"
+#include "controller/systems/external/system_folder.h"
+#include "os/files.h"
+#include "os/process.h"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::reproduce {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t kFaultsToldMax = 8;
+constexpr std::size_t kLogLinesMax = 25;
+constexpr std::uint64_t kSmallFileBytes = std::uint64_t{1} << 20U;
+/// In the exported system's folder: the place of the files that were outside it.
+constexpr const char* kApplicationFolder = "application";
+
+bool is_within(const fs::path& path, const fs::path& folder) {
+  const fs::path relative = path.lexically_relative(folder);
+  return !relative.empty() && *relative.begin() != "..";
+}
+
+fs::path normal(const fs::path& path) {
+  return (path / "").lexically_normal().parent_path();
+}
+
+std::optional<Private> kind_of(const fs::path& file) {
+  const auto is_named = [&](std::initializer_list<const char*> patterns) {
+    return std::ranges::any_of(patterns, [&](const char* each) {
+      return ::fnmatch(each, file.filename().c_str(), FNM_CASEFOLD) == 0;
+    });
+  };
+  if (is_named({"*compose*.y*ml", "*values*.y*ml"})) return Private::kApplication;
+  if (is_named({"*.db", "*.db3", "*.db-*", "*.sqlite*", "*.rdb", "*.aof", "*.dump"})) return Private::kData;
+  const Result<std::string> text = os::read_file(file, kSmallFileBytes);
+  const bool has_login = text.ok() && (text->starts_with("# Netscape HTTP Cookie File") ||
+                                       text->find("PRIVATE KEY-----\n") != std::string::npos);
+  return has_login || is_named({".env", ".env.*", "*.env", ".envrc", ".netrc", ".pgpass"})
+             ? std::optional(Private::kEnv)
+             : std::nullopt;
+}
+
+/// Only where the path is a whole value of the YAML.
+std::string with_path(std::string yaml, const std::string& old, const std::string& path) {
+  for (std::size_t at = 1; (at = yaml.find(old, at)) != std::string::npos; ++at) {
+    if (yaml.find_first_of(" [,\"'", at - 1) == at - 1 &&
+        (yaml + "\n").find_first_of(" ],\"'}\r\n", at + old.size()) == at + old.size())
+      yaml.replace(at, old.size(), path);
+  }
+  return yaml;
+}
+
+class Exporter {
+ public:
+  Exporter(FailedRun run, fs::path draft, const std::set<Private>& with)
+      : run_(std::move(run)),
+        draft_(std::move(draft)),
+        with_(with),
+        origin_(run_.info.system_folder.empty() ? run_.directory / run_.plan.system.folder
+                                                : fs::path(run_.info.system_folder)) {}
+
+  Result<Contents> write() && {
+    const std::optional<ShrinkResult> shrunk = take_shrunk();
+    if (Status read = system_kind(run_.plan).has_folder ? read_system() : Status(); !read.ok())
+      return read.error();
+    if (with_.contains(Private::kData))
+      add_folder(run_.directory / report::file_names::kSavedData, report::file_names::kSavedData,
+                 Private::kData);
+    Redactor redactor = learn();
+    contents_.included = {kIssueFile, report::file_names::kReport, report::file_names::kPlanGiven};
+    Status status = write_files(redactor);
+    if (status.ok()) status = clean_run(redactor);
+    if (status.ok()) status = write_plan_and_report();
+    if (status.ok()) status = os::replace_file(draft_ / kIssueFile, issue_text(issue_of(shrunk, redactor)));
+    return status.ok() ? Result<Contents>(contents_) : status.error();
+  }
+
+ private:
+  struct File {
+    fs::path from;
+    std::optional<Private> kind;
+  };
+
+  std::optional<ShrinkResult> take_shrunk() {
+    const std::optional<ShrinkResult> shrunk = read_shrink_result(run_.directory);
+    const fs::path folder = run_.directory / kShrunkFolder;
+    Result<FailedRun> example =
+        shrunk ? read_failed_run(folder / "kept/search" / fs::path(shrunk->example).filename()) : Error();
+    const Result<std::string> text = os::read_file(folder / report::file_names::kPlanGiven);
+    Result<Plan> plan = text.ok() ? parse_plan(*text, report::file_names::kPlanGiven) : text.error();
+    if (!example.ok() || !plan.ok()) return std::nullopt;
+    run_ = *std::move(example);
+    run_.plan = *std::move(plan);
+    run_.info.name = run_.plan.name;
+    return shrunk;
+  }
+
+  /// A file that is there already stays. With `is_original`, only private files count.
+  void add_folder(const fs::path& from, const fs::path& to, std::optional<Private> kind,
+                  bool is_original = false) {
+    const Result<env::IgnoreRules> ignored = env::IgnoreRules::of_folder(from);
+    std::error_code error;  // Ignored: a folder that is gone has no files.
+    for (fs::recursive_directory_iterator at(from, fs::directory_options::skip_permission_denied, error), end;
+         at != end; at.increment(error)) {
+      const fs::path relative = at->path().lexically_relative(from);
+      const bool is_folder = at->is_directory(error);
+      const bool is_ignored =
+          (ignored.ok() && ignored->covers(relative, is_folder)) || relative.filename() == "__pycache__";
+      if (report::is_store_entry(at->path()) || at->path() == draft_ || at->path() == origin_ ||
+          (is_folder && is_ignored)) {
+        at.disable_recursion_pending();
+      } else if (is_folder && at->is_symlink(error)) {
+        if (!is_original)
+          contents_.missing.push_back(
+              fmt::format("{}, which was a link to a folder", (to / relative).string()));
+      } else if (const std::optional<Private> own = is_folder ? std::nullopt : kind_of(at->path());
+                 at->is_regular_file(error) && (own || !(is_original || is_ignored))) {
+        files_.try_emplace(to / relative, File{at->path(), own && kind != Private::kData ? own : kind});
+      }
+    }
+  }
+
+  /// Where the export has a file that system.yaml names.
+  [[nodiscard]] fs::path place_of(const fs::path& path) const {
+    if (is_within(path, origin_)) return normal(env::kSystemCopy / path.lexically_relative(origin_));
+    return normal(fs::path(env::kSystemCopy) / kApplicationFolder /
+                  (is_within(path, outside_) ? path.lexically_relative(outside_) : path.filename()));
+  }
+
+  void mark(const fs::path& path, Private kind) {
+    const fs::path place = place_of(path);
+    std::error_code ignored;  // Ignored: it is then listed as missing.
+    if (!fs::is_directory(path, ignored)) files_.try_emplace(place, File{path, kind});
+    for (auto& [to, file] : files_) {
+      if (to == place || (is_within(to, place) && !file.kind && to.parent_path() != env::kSystemCopy))
+        file.kind = kind;
+    }
+  }
+
+  Status read_system() {
+    const fs::path copy = run_.directory / env::kSystemCopy;
+    yaml_ = env::find_system_file(copy).value_or(copy / "system.yaml");
+    const Result<std::string> text = os::read_file(yaml_);
+    Result<SystemDescription> system = text.ok() ? parse_system(*text, yaml_.string()) : text.error();
+    if (!system.ok()) return invalid_argument(system.error().message);
+    system_ = *std::move(system);
+    add_folder(copy, env::kSystemCopy, std::nullopt);
+    add_folder(origin_, env::kSystemCopy, std::nullopt, /*is_original=*/true);
+    if (!system_->source) return {};
+    paths_ = system_->source->paths;
+    paths_.insert(paths_.end(), system_->source->values.begin(), system_->source->values.end());
+    for (const std::string& written : paths_) {
+      const fs::path path = normal(origin_ / written);
+      std::error_code ignored;  // Ignored: what is gone counts as a file.
+      const fs::path folder = fs::is_directory(path, ignored) ? path : path.parent_path();
+      if (outside_.empty() && !is_within(path, origin_)) outside_ = folder;
+      while (!is_within(path, origin_) && !is_within(folder, outside_)) outside_ = outside_.parent_path();
+    }
+    if (!outside_.empty()) add_folder(outside_, place_of(outside_), Private::kApplication);
+    for (const std::string& written : paths_) mark(normal(origin_ / written), Private::kApplication);
+    SystemPlan plan = run_.plan.system;
+    plan.folder = origin_;
+    plan.is_attached = true;  // Nothing is started, so nothing needs to be isolated.
+    Result<env::Application> application = env::application_of(*system_, plan);
+    if (!application.ok())
+      return invalid_argument(fmt::format("the application's files are needed to mask their secrets. {}",
+                                          application.error().message));
+    application_ = *std::move(application);
+    for (const std::string& file : application_.secret_files) {
+      if (system_->source->kind == ApplicationSource::Kind::kCompose) mark(normal(file), Private::kEnv);
+    }
+    return {};
+  }
+
+  [[nodiscard]] bool is_left_out(const File& file) const { return file.kind && !with_.contains(*file.kind); }
+
+  Redactor learn() {
+    // A password such as `postgres` cannot be hidden, and its masks would give it away.
+    std::set<std::string> words = {run_.info.protocol, "true", "false", "null", "None"};
+    for (const env::Component& component : application_.components)
+      words.insert({component.name, component.image, component.image.substr(0, component.image.find(':'))});
+    Redactor redactor(run_.directory, std::move(words));
+    for (const SystemOption& option : system_ ? system_->options : std::vector<SystemOption>()) {
+      if (!option.secret) continue;
+      if (!option.variable.empty()) redactor.learn_value(os::variable(option.variable.c_str()));
+      if (const auto text = os::read_file(origin_ / option.file); text.ok()) redactor.learn_file(*text, true);
+      files_.erase(place_of(normal(origin_ / option.file)));
+      if (!option.optional) contents_.missing.push_back(fmt::format("The secret option {}", option.name));
+    }
+    for (const auto& [to, file] : files_) {
+      const bool is_settings =
+          file.kind == Private::kEnv || to.extension() == ".yaml" || to.extension() == ".yml";
+      if (const auto text =
+              is_left_out(file) && is_settings ? os::read_file(file.from, kSmallFileBytes) : Error();
+          text.ok())
+        redactor.learn_file(*text, file.kind == Private::kEnv);
+    }
+    if (!with_.contains(Private::kApplication)) {
+      for (const env::Component& component : application_.components)
+        redactor.learn_file(component.spec, false);
+      redactor.learn_credentials(application_.shared);
+    }
+    for (const auto& [name, value] : run_.plan.system.options)
+      redactor.learn_credentials(fmt::format("{}='{}' {}", name, value, value));
+    if (system_ && system_->commands) {
+      for (const auto& [name, line] : system_->commands->lines)
+        redactor.learn_credentials(fmt::to_string(fmt::join(line, " ")));
+    }
+    return redactor;
+  }
+
+  Status write_files(const Redactor& redactor) {
+    bool lacks_application = false;
+    for (const auto& [to, file] : files_) {
+      // The rest of a project is too much to list.
+      const bool is_named =
+          file.kind != Private::kApplication || kind_of(file.from) || !is_within(to, place_of(outside_));
+      lacks_application = lacks_application || (is_left_out(file) && !is_named);
+      if (is_left_out(file) && is_named)
+        contents_.missing.push_back(
+            fmt::format("{}, which was left out as {} file", to.string(),
+                        file.kind == Private::kData ? "a data" : fmt::format("an {}", to_text(*file.kind))));
+      if (is_left_out(file)) continue;
+      Result<std::string> text = os::read_file(file.from, os::kNoSizeLimit);
+      if (!text.ok()) return invalid_argument(text.error().message);
+      std::string clean = file.kind == Private::kData ? *text : redactor.clean_file(*text);
+      if (clean != *text)
+        contents_.missing.push_back(fmt::format("The values that are {} in {}", kRedacted, to.string()));
+      if (file.from == yaml_) clean = move_paths(std::move(clean));
+      if (file.kind != Private::kData && clean.size() < kSmallFileBytes &&
+          env::mask_credentials(clean) != clean)
+        contents_.to_read.push_back(to);
+      Status status = os::make_folder((draft_ / to).parent_path());
+      if (status.ok()) status = os::replace_file(draft_ / to, clean, os::Durable::kNo);
+      if (!status.ok()) return status;
+      std::error_code ignored;  // Ignored: the file is ours.
+      if ((fs::status(file.from, ignored).permissions() & fs::perms::owner_exec) != fs::perms::none)
+        fs::permissions(draft_ / to, fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec,
+                        fs::perm_options::add, ignored);
+      contents_.included.push_back(to);
+    }
+    if (lacks_application)
+      contents_.missing.push_back(
+          fmt::format("The application's other files, in {}", place_of(outside_).string()));
+    for (const SystemNeed& need : system_ ? system_->needs : std::vector<SystemNeed>()) {
+      const Words words = words_at(*system_, std::vector<NodeWords>(1), 0,
+                                   {run_.plan.system.options.begin(), run_.plan.system.options.end()});
+      contents_.missing.push_back(
+          redactor.clean(fmt::format("{}: {}", fill_in(need.what, words), fill_in(need.install, words))));
+    }
+    return {};
+  }
+
+  /// The steps are then made from what the receiver has.
+  std::string move_paths(std::string yaml) {
+    for (const std::string& written : paths_) {
+      if (const fs::path path = normal(origin_ / written);
+          !is_within(path, origin_) || fs::path(written).is_absolute())
+        yaml = with_path(std::move(yaml), written, place_of(path).lexically_relative(env::kSystemCopy));
+    }
+    if (Result<SystemDescription> system = parse_system(yaml, "system.yaml"); system.ok())
+      system_ = *std::move(system);
+    return yaml;
+  }
+
+  Status clean_run(const Redactor& redactor) {
+    HistoryTable history;
+    for (std::size_t i = 0; i < run_.history.size(); ++i) {
+      Op op = run_.history.op(i);
+      op.error = redactor.clean(std::string_view(op.error));
+      redactor.clean(op.key);
+      redactor.clean(op.value);
+      if (Status added = history.add(op); !added.ok()) return added;
+    }
+    if (Status formed = history.check_well_formed(); !formed.ok()) return formed;
+    run_.history = std::move(history);
+    Value verdict = parse_json(report::print_verdict(run_.verdict)).value();
+    redactor.clean(verdict);
+    Result<report::VerdictRecord> clean = report::parse_verdict(print_json(verdict));
+    if (!clean.ok()) return clean.error();
+    run_.verdict = *std::move(clean);
+    for (auto& [id, request] : run_.requests) redactor.clean(request);
+    for (report::FaultRecord& fault : run_.faults) redactor.clean(fault.call);
+    for (auto& [name, value] : run_.plan.system.options) value = redactor.clean_file(value);
+    // The other flags name the sender's own machines and clusters.
+    std::vector<std::string>& repeat = run_.info.repeat;
+    const bool is_attached = run_.is_attached();
+    repeat.erase(std::ranges::find(repeat, "--plan"), repeat.end());
+    repeat.insert(repeat.end(), {"--plan", report::file_names::kPlanGiven});
+    if (is_attached) repeat.insert(repeat.end(), {"--attach", "TARGET"});
+    if (!is_attached && system_ && !system_->image.empty())
+      repeat.insert(repeat.end(), {"--env", run_.info.environment});
+    run_.info.command = repeat;
+    return {};
+  }
+
+  Status write_plan_and_report() {
+    if (system_) run_.plan.system.folder = draft_ / env::kSystemCopy;
+    Result<report::ReportInput> input = campaign::report_input(run_);
+    if (!input.ok()) return input.error();
+    input->plan_text = campaign::print_plan_in(draft_, run_.plan);
+    input->options = run_.plan.system.options;
+    input->log_lines = run_.verdict.log_lines;
+    const Result<std::string> html = report::render_report(*input);
+    const Status status =
+        html.ok() ? os::replace_file(draft_ / report::file_names::kReport, *html) : html.error();
+    return status.ok() ? os::replace_file(draft_ / report::file_names::kPlanGiven, input->plan_text) : status;
+  }
+
+  Issue issue_of(const std::optional<ShrinkResult>& shrunk, const Redactor& redactor) const {
+    Issue issue{{run_, system_ ? &*system_ : nullptr, campaign::read_requests(run_.directory),
+                 shrunk ? shrunk->faults : kFaultsToldMax},
+                shrunk};
+    for (auto& [position, calls] : issue.scenario.calls) redactor.clean(calls);
+    for (const env::Component& component : application_.components)
+      issue.images.push_back(fmt::format("{}: {}", component.name,
+                                         component.image.empty() ? "built from source" : component.image));
+    const std::vector<const report::FaultRecord*> faults = issue.scenario.faults();
+    issue.log_lines = campaign::unusual_log_lines(run_.directory, run_.history, run_.info.node_names,
+                                                  faults.empty() ? Duration() : faults.front()->asked,
+                                                  run_.shown_at() + campaign::kLogDelay * 2);
+    issue.log_lines.resize(std::min(issue.log_lines.size(), kLogLinesMax));
+    std::ranges::stable_sort(issue.log_lines, {}, &campaign::LogLine::at);
+    for (campaign::LogLine& line : issue.log_lines)
+      line.quote.text = redactor.clean(std::string_view(line.quote.text));
+    issue.contents = contents_;
+    return issue;
+  }
+
+  FailedRun run_;
+  const fs::path draft_;
+  const std::set<Private>& with_;
+  const fs::path origin_;  ///< the system's own folder, which has what the store leaves out
+  fs::path outside_;       ///< the folder of the application's files that are not in it. Empty: all are
+  fs::path yaml_;
+  std::vector<std::string> paths_;  ///< of the application's files, as system.yaml has them
+  std::optional<SystemDescription> system_;
+  env::Application application_;
+  std::map<fs::path, File> files_;  ///< by their places in the export
+  Contents contents_;
+};
+
+}  // namespace
+
+std::string_view to_text(Private kind) {
+  return std::array{"env", "application", "data"}.at(static_cast<std::size_t>(kind));
+}
+
+Result<Contents> export_run(FailedRun run, const fs::path& folder, const std::set<Private>& with) {
+  std::error_code error;
+  const fs::path target = fs::weakly_canonical(normal(fs::absolute(folder)), error);
+  if (fs::exists(target, error) && !(fs::is_directory(target, error) && fs::is_empty(target, error)))
+    return invalid_argument(
+        fmt::format("{} exists already. Remove it, or name another folder with --output", folder.string()));
+  const fs::path draft = target.parent_path() / fmt::format(".export-{}", ::getpid());
+  if (Status made = os::make_folder(draft); !made.ok()) return invalid_argument(made.error().message);
+  Result<Contents> contents = Exporter(std::move(run), draft, with).write();
+  if (contents.ok()) fs::rename(draft, target, error);
+  if (contents.ok() && error) contents = os::path_error("write", target, error.value());
+  fs::remove_all(draft, error);
+  return contents;
+}
+
+}  // namespace ordeal::reproduce

@@ -1,0 +1,66 @@
+#include "controller/reproduce/failed_run.h"
+
+#include "checkers/detail_members.h"
+#include "checkers/driver/load_history.h"
+#include "controller/campaign/stored_run.h"
+#include "controller/report/headline/situation.h"
+#include "controller/store/store.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal::reproduce {
+
+bool FailedRun::is_attached() const {
+  return std::ranges::count(info.repeat, "--attach") > 0;
+}
+
+NodeId FailedRun::leader_at(Duration time) const {
+  const auto leader = report::Situation(history, faults, info.leaders, info.nodes).leader(time);
+  return leader ? leader->node : kNoNode;
+}
+
+Result<FailedRun> read_failed_run(std::filesystem::path path) {
+  std::error_code error;
+  if (std::filesystem::is_regular_file(path, error)) path = std::filesystem::absolute(path).parent_path();
+  FailedRun run;
+  // `latest` may be another run a moment later.
+  run.directory = std::filesystem::canonical(path, error);
+  Result<report::RunInfo> info = campaign::read_run_info(error ? path : run.directory);
+  Result<report::VerdictRecord> verdict = info.ok() ? campaign::read_verdict(run.directory) : info.error();
+  if (!verdict.ok())
+    return invalid_argument(
+        fmt::format("{}. Name the folder of a finished run, such as store/latest", verdict.error().message));
+  if (verdict->verdict != report::RunVerdict::kInvalid)
+    return invalid_argument(fmt::format("the run {} is {}. Name an invalid one", path.string(),
+                                        report::to_text(verdict->verdict)));
+  std::optional<Plan> plan = campaign::executed_plan(run.directory);
+  if (!plan)
+    return invalid_argument(
+        fmt::format("{} has no {} that this Ordeal can read. Name a run of `ordeal run` or `ordeal search`",
+                    path.string(), report::file_names::kPlanExecuted));
+  Result<LoadedHistory> loaded =
+      load_history_file(run.directory / report::file_names::kHistory,
+                        {.format = "jsonl", .memory_bytes = UINT64_MAX, .check_names = false});
+  if (!loaded.ok()) return invalid_argument(loaded.error().message);
+  run.history = std::move(loaded->history);
+  run.info = *std::move(info);
+  run.verdict = *std::move(verdict);
+  run.plan = *std::move(plan);
+  if (run.history.empty() || run.history.time(run.history.size() - 1) < run.verdict.length)
+    return invalid_argument(
+        fmt::format("the history of {} is incomplete. Copy the whole run", path.string()));
+  run.faults = report::faults_of(run.history);
+  std::erase_if(run.faults, [](const report::FaultRecord& fault) { return !fault.began || fault.came_back; });
+  for (std::size_t i = 0; i < run.history.size(); ++i) {
+    if (run.history.process(i) != kNemesisProcess || run.history.type(i) != OpType::kInvoke) continue;
+    const Value value = run.history.op(i).value;
+    run.requests.try_emplace(std::to_string(detail_number(value, "fault")), value);
+  }
+  std::erase_if(run.faults,
+                [&](const report::FaultRecord& fault) { return !run.requests.contains(fault.id); });
+  return run;
+}
+
+}  // namespace ordeal::reproduce

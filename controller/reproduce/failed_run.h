@@ -1,0 +1,30 @@
+#pragma once
+// An invalid run, as its folder has it.
+
+#include "controller/campaign/result.h"
+#include "controller/plan/plan.h"
+#include "controller/report/faults.h"
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace ordeal::reproduce {
+
+struct FailedRun : campaign::RunResult {
+  Plan plan;                                ///< as executed, without what system.yaml adds
+  std::vector<report::FaultRecord> faults;  ///< those that took effect
+  std::map<std::string, Value> requests;    ///< by the id of a fault: the value of its invocation
+
+  [[nodiscard]] bool is_attached() const;
+  /// When the violation showed, or else the end of the history.
+  [[nodiscard]] Duration shown_at() const { return verdict.headline.time.value_or(verdict.length); }
+  /// The node that led at that time. kNoNode: none did.
+  [[nodiscard]] NodeId leader_at(Duration time) const;
+};
+
+/// `path` is the run's folder, or a file in it. kInvalidArgument: it is not a run, or not an invalid one.
+[[nodiscard]] Result<FailedRun> read_failed_run(std::filesystem::path path);
+
+}  // namespace ordeal::reproduce
