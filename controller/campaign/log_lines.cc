@@ -83,7 +83,8 @@ void read_log(const std::filesystem::path& file, NodeId node, const LineTimes& t
     if (seen.size() == kShapesPerLogMax && !seen.contains(shape)) continue;
     const auto [known, is_new] = seen.try_emplace(shape, lines.size(), 0);
     known->second.second = ++number;
-    if (is_new) lines.push_back({{node, terminal_text(line, kQuoteBytesMax)}, shape, at, alarm_of(shape)});
+    if (is_new)
+      lines.push_back({{node, terminal_text(line, kQuoteBytesMax)}, shape, at, alarm_of(shape), read});
   }
   for (const auto& [shape, known] : seen) lines[known.first].is_late = known.second + kLateLines > number;
 }

@@ -33,7 +33,8 @@ struct LogLine {
   std::optional<Duration> at;  ///< on the history's clock. None: its log has no times
   /// 2 if it speaks of an exception, corruption or the like, and 1 for a mere error.
   int alarm = 0;
-  bool is_late = false;  ///< among the last lines of its log, perhaps again
+  std::uint64_t number = 0;  ///< in its log
+  bool is_late = false;      ///< among the last lines of its log, perhaps again
 };
 /// In the order of each log. Ordeal's own lines, the frames of stack traces and lines before `from` are left
 /// out.

@@ -175,9 +175,9 @@ void print_checked(const campaign::CheckedRun& checked, const report::VerdictRec
   for (const std::string& note : file.notes) fmt::print(stderr, "note: {}\n", terminal_text(note, 2000));
   fmt::print("{}", violation_text(verdict, checked.run.history, checked.run.info));
   fmt::print("{}{}", rounds_text(checked.run), is_verbose() ? reasoning : checks_text(verdict));
-  fmt::print("{} operations as {}, model {}, {:.3f} s ({:.3f} s for reading)\n",
-             report::count_words(file.operations), to_text(file.format), file.model, file.seconds,
-             file.seconds_reading);
+  fmt::print("{} operation{} as {}, model {}, {:.3f} s ({:.3f} s for reading)\n",
+             report::count_words(file.operations), file.operations == 1 ? "" : "s", to_text(file.format),
+             file.model, file.seconds, file.seconds_reading);
   fmt::print("{}{}", reservations_text(verdict), verdict_line(report::to_text(verdict.verdict)));
 }
 

@@ -133,8 +133,7 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
   switch (verdict) {
     case report::RunVerdict::kInvalid:
       return "open the report in a browser. To report the bug, run `ordeal shrink` and `ordeal export` on "
-             "the "
-             "run's folder";
+             "the run's folder";
     case report::RunVerdict::kVacuous:
       return "this run proves nothing. Remove the causes that are marked vacuous above, and run it again";
     case report::RunVerdict::kUnknown:

@@ -337,8 +337,15 @@ class Exporter {
     issue.log_lines = campaign::unusual_log_lines(run_.directory, run_.history, run_.info.node_names,
                                                   faults.empty() ? Duration() : faults.front()->asked,
                                                   run_.shown_at() + campaign::kLogDelay * 2);
+    // One error may come for each of many files.
+    std::map<std::string, std::size_t> alike;
+    std::erase_if(issue.log_lines, [&](const campaign::LogLine& line) {
+      return ++alike[line.shape.substr(0, line.shape.find('"'))] > 2;
+    });
     issue.log_lines.resize(std::min(issue.log_lines.size(), kLogLinesMax));
-    std::ranges::stable_sort(issue.log_lines, {}, &campaign::LogLine::at);
+    std::ranges::sort(issue.log_lines, {}, [](const campaign::LogLine& line) {
+      return std::tuple(line.at, line.quote.node, line.number);
+    });
     for (campaign::LogLine& line : issue.log_lines)
       line.quote.text = redactor.clean(std::string_view(line.quote.text));
     issue.contents = contents_;

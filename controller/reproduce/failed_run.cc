@@ -16,6 +16,22 @@ bool FailedRun::is_attached() const {
   return std::ranges::count(info.repeat, "--attach") > 0;
 }
 
+bool FailedRun::is_told_by_write() const {
+  const report::Headline& headline = verdict.headline;
+  return headline.checker == "footprints" ||
+         (headline.checker.ends_with("-queue") && headline.kind == "lost write");
+}
+
+Duration FailedRun::shown_at() const {
+  const Duration told = verdict.headline.time.value_or(verdict.length);
+  if (!is_told_by_write()) return told;
+  const auto round = std::ranges::find_if(verdict.rounds, [&](const report::RoundResult& each) {
+    return each.outcome == report::RoundOutcome::kFailed && each.ended > told;
+  });
+  // The next fault begins where a round ends.
+  return round == verdict.rounds.end() ? verdict.length : round->ended - milliseconds(1);
+}
+
 NodeId FailedRun::leader_at(Duration time) const {
   const auto leader = report::Situation(history, faults, info.leaders, info.nodes).leader(time);
   return leader ? leader->node : kNoNode;

@@ -18,8 +18,10 @@ struct FailedRun : campaign::RunResult {
   std::map<std::string, Value> requests;    ///< by the id of a fault: the value of its invocation
 
   [[nodiscard]] bool is_attached() const;
+  /// Whether the headline is of a write that was answered rightly, and went wrong later.
+  [[nodiscard]] bool is_told_by_write() const;
   /// When the violation showed, or else the end of the history.
-  [[nodiscard]] Duration shown_at() const { return verdict.headline.time.value_or(verdict.length); }
+  [[nodiscard]] Duration shown_at() const;
   /// The node that led at that time. kNoNode: none did.
   [[nodiscard]] NodeId leader_at(Duration time) const;
 };

@@ -99,7 +99,7 @@ std::string steps_of(const Issue& issue) {
   if (scenario.has_processes()) {
     text += fmt::format(
         "Save this block and the next as `steps.sh`, beside the folder `system`. Run `sudo unshare --net "
-        "--mount --pid --fork --mount-proc bash steps.sh`.\n"
+        "--mount --pid --fork --mount-proc bash -v steps.sh`.\n"
         "All its processes and addresses end with it. It needs iproute2, and may use curl, iptables and "
         "strace. The data and the logs stay in a new folder in `/var/tmp`, which it sees as `{}`.\n",
         kRunRoot);

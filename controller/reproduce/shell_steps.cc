@@ -158,6 +158,9 @@ class StepWriter {
         run_.history.type(position) != OpType::kOk)
       steps_.emplace(run_.history.time(position),
                      comment("This request was not served:") + calls_text(scenario_, last));
+    if (run_.is_told_by_write()) add_look();
+    if (run_.verdict.headline.checker == "availability")
+      steps_.emplace(run_.verdict.length, comment("The run ended here."));
     std::string text;
     Duration before = steps_.empty() ? Duration() : steps_.begin()->first;
     for (const auto& [at, step] : steps_) {
@@ -173,6 +176,18 @@ class StepWriter {
     return report::with_node_names(text, run_.info.node_names);
   }
 
+  void add_look() {
+    const std::size_t write = run_.verdict.headline.offending.value_or(SIZE_MAX);
+    if (write >= run_.history.size()) return;
+    const SystemDescription* system = scenario_.system;
+    const bool has_read = system != nullptr && system->commands && system->commands->lines.contains("read");
+    const Value value = run_.history.op(write).value;
+    const std::string mark = value.as_string() == nullptr ? to_text(value) : *value.as_string();
+    steps_.emplace(run_.shown_at(),
+                   comment(fmt::format("Now look for {}, as the first lines of this text say.", mark)) +
+                       (has_read ? fmt::format("read_mark {}\n", shell_word(mark)) : ""));
+  }
+
   void add_operation(std::size_t invoke, std::optional<std::size_t> end) {
     const Op asked = run_.history.op(invoke);
     const Op answered = run_.history.op(end.value_or(invoke));
@@ -183,14 +198,14 @@ class StepWriter {
                             node == kNoNode ? "" : named(", at " + node_name(node)),
                             asked.key.is_nil() ? "" : fmt::format("key {}, ", report::value_words(asked.key)),
                             report::operation_words(asked, end ? &answered : nullptr),
-                            invoke == run_.verdict.headline.offending ? ". THIS ONE IS WRONG." : "")) +
+                            invoke != run_.verdict.headline.offending ? ""
+                            : run_.is_told_by_write()                 ? ". THIS ONE GOES WRONG LATER."
+                                                                      : ". THIS ONE IS WRONG.")) +
             calls_text(scenario_, answered.index));
   }
 
   [[nodiscard]] std::string fault_words(const FaultRecord& fault) const {
-    std::string words =
-        fmt::format("{}{} {}", fault.kind, fault.shape.empty() ? "" : " (" + fault.shape + ")",
-                    report::describe_targets(fault, run_.info.nodes));
+    std::string words = fmt::format("{} {}", fault.kind, report::describe_targets(fault, run_.info.nodes));
     for (const auto& [name, value] : *run_.requests.at(fault.id).as_map()) {
       if (name.ends_with("-ns"))
         words += fmt::format(", {} {}", name.substr(0, name.size() - 3),
@@ -355,19 +370,31 @@ std::string start_script(const Scenario& scenario) {
 }
 
 std::string steps_script(const Scenario& scenario) {
+  const FailedRun& run = scenario.run;
+  // Other requests could overwrite what shows a wrong answer, but an outage may need them.
+  const bool is_outage = run.verdict.headline.checker == "availability";
+  std::set<std::string> kinds;
+  for (const std::size_t invoke : run.verdict.headline.operations) {
+    if (!is_outage && report::is_operation(run.history, invoke)) kinds.insert(run.history.f_text(invoke));
+  }
   std::string samples;
+  bool has_commands = false;
   for (const auto& [position, calls] : scenario.calls) {
     const auto at = static_cast<std::size_t>(position);
-    const bool is_told =
-        std::ranges::any_of(scenario.run.verdict.headline.operations, [&](std::size_t invoke) {
-          return at < scenario.run.history.size() && report::is_operation(scenario.run.history, invoke) &&
-                 scenario.run.history.f(invoke) == scenario.run.history.f(at);
-        });
-    if (at < scenario.run.history.size() && !is_told && scenario.run.history.type(at) == OpType::kOk)
-      samples += calls_text(scenario, position, false);
+    if (at >= run.history.size() || run.history.type(at) != OpType::kOk || calls.as_list() == nullptr ||
+        !kinds.insert(run.history.f_text(at)).second)
+      continue;
+    samples += calls_text(scenario, position, is_outage);
+    for (const Value& call : *calls.as_list())
+      has_commands = has_commands || !detail_text(call, "command").empty();
   }
-  return (samples.empty() ? "" : comment("The load also had requests such as these:") + samples) +
-         StepWriter(scenario).write();
+  if (!is_outage || !has_commands)
+    return (samples.empty() ? "" : comment("The load also had requests such as these:") + samples) +
+           StepWriter(scenario).write();
+  return fmt::format(
+      "load() {{\n{}}}\nwhile sleep 0.1; do load; done > /dev/null 2>&1 &\nsleep 2\n{}"
+      "# These were served before the first fault:\nload\n",
+      samples, StepWriter(scenario).write());
 }
 
 }  // namespace ordeal::reproduce

@@ -56,7 +56,8 @@ std::string job_words(const search::Job& job) {
   std::vector<std::string> steps(events.size());
   std::ranges::transform(events, steps.begin(),
                          [](const FaultEvent& event) { return search::step_of(event); });
-  if (events.empty() || events.size() > kNamedMax) steps = {plural(events.size(), "fault")};
+  if (events.empty() || events.size() > kNamedMax)
+    steps = {events.empty() ? "no fault" : plural(events.size(), "fault")};
   return fmt::format("{}{}", fmt::join(steps, ", "),
                      job.times > 1 ? fmt::format(", {} times", job.times) : "");
 }

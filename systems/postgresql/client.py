@@ -3,6 +3,7 @@ import contextlib
 import json
 import random
 import select
+import shlex
 import sys
 import time
 import urllib.request
@@ -154,7 +155,9 @@ def run(op):
     except Exception as error:
         raise Refused(str(error)) from error
     del connection.notices[:]
-    calls.append({"request": "commit"})
+    statements = [f"set transaction isolation level {isolation}"] * (op["f"] == "txn") + [c["request"] for c in calls]
+    psql = ["psql", "-h", connection.info.host, "-U", "postgres", "-1", *(f"-c{each}" for each in statements)]
+    calls.append({"request": "commit. The same as one command:", "command": shlex.join(psql)})
     connection.commit()
     if any("synchronous replication" in notice for notice in connection.notices):
         raise RuntimeError("committed here, but perhaps not on a standby")

@@ -4,6 +4,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "common/duration.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
 #include "controller/systems/commands/command_shell.h"
@@ -134,6 +135,10 @@ class CommandClient {
         shell.run(name, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
     // Without its output, which is often a token.
     if (name == "setup") set_up_calls_ = {Value::Map{{"command", result.command}}};
+    // The history has no reads, so the steps of an export get this one as a function.
+    if (name == "read")
+      read_call_ = Value::Map{{"command", fmt::format("read_mark() {{ {}; }}",
+                                                      replace_all(result.command, "MARK= ", "MARK=$1 "))}};
     // A `read` may fail for a mark that does not exist.
     if (result.ok() || (name == "read" && result.is_bounded && !result.batch.is_missing)) return {};
     const std::string text = fmt::format("`{}` {}", name, result.error());
@@ -184,6 +189,7 @@ class CommandClient {
     if (status.ok()) {
       std::vector<std::string> notes = databases_.describe();
       notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
+      if (!read_call_.is_nil()) set_up_calls_.push_back(std::exchange(read_call_, {}));
       return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}, {"calls", set_up_calls_}};
     }
     // The last try has little time, so what an earlier one said tells more.
@@ -283,6 +289,7 @@ class CommandClient {
   std::size_t setups_ = 0;
   std::string setup_error_;
   Value::List set_up_calls_;
+  Value read_call_;
 };
 
 }  // namespace

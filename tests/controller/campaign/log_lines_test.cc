@@ -32,6 +32,29 @@ TEST(LogLines, AnAlarmOfOneNodeIsQuotedOnce) {
   EXPECT_EQ(quotes.front().text, "EOFException at 12");
 }
 
+TEST(LogLines, ALineCountsByItsTimeAndItsAbsenceFromTheBaseline) {
+  const test::TemporaryDirectory run;
+  const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
+  std::filesystem::create_directories(logs);
+  std::ofstream log(logs / "node-db-1.log");
+  log << "error: checksums are disabled" << std::endl;
+  RoundLogs times(logs, {"db-1"});
+  for (const auto& [second, line] : {std::pair(5, "warning: an earlier round"),
+                                     {11, "error: checksums are disabled"},
+                                     {12, "Connection to broker lost"},
+                                     {25, "panic in a later round"}}) {
+    log << line << std::endl;
+    times.note_sizes(seconds(second));
+  }
+  times.count_lines();
+  std::ofstream(logs.parent_path() / kLogLinesFile) << times.print_times();
+  const std::vector<LogLine> lines =
+      unusual_log_lines(run.path(), HistoryTable(), {"db-1"}, seconds(10), seconds(20));
+  ASSERT_EQ(lines.size(), 1U);
+  EXPECT_EQ(lines.front().quote.text, "Connection to broker lost");
+  EXPECT_EQ(lines.front().at, seconds(12));
+}
+
 class LogsOfRounds : public ::testing::Test {
  protected:
   LogsOfRounds() {

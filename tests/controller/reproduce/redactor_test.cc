@@ -1,0 +1,52 @@
+// What an export masks, and what it must leave as it is.
+
+#include "controller/reproduce/redactor.h"
+
+#include "controller/systems/credentials.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace ordeal::reproduce {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+TEST(Credentials, AreFoundByTheWordsAroundThem) {
+  for (const char* text :
+       {"curl -H 'Authorization: Bearer quince0815' x", "curl -H \"X-Api-Key: quince0815\" x",
+        "curl -b 'lang=en; sid=quince0815' x", "curl -u clerk:quince0815 x",
+        "Set-Cookie: id=quince0815; Path=/", "postgres://shop:quince0815@db/shop",
+        "GET /orders?access_token=quince0815&page=2", R"({"password": "quince0815"})",
+        R"(-d "{\"client_secret\":\"quince0815\"}")", "DB_PASS=quince0815", "server --password quince0815",
+        "CREATE USER shop PASSWORD 'quince0815'"})
+    EXPECT_THAT(env::mask_credentials(text), Not(HasSubstr("quince0815"))) << text;
+}
+
+TEST(Credentials, LeaveReferencesAndOtherValues) {
+  for (const char* text : {R"(curl -H "Authorization: Bearer $TOKEN" -b jar http://web:8080/a@b)",
+                           R"(curl -u "$USER:$PASSWORD")", R"({"key": "r12345", "value": 123456})",
+                           "password: {{password}}", "the token has expired", "token=", "://"})
+    EXPECT_EQ(env::mask_credentials(text), text);
+}
+
+TEST(Redactor, MasksTheValuesOfAFileWhereverTheyShow) {
+  Redactor redactor("/home/a/store/shop/T1", {"postgres"});
+  redactor.learn_file("\xEF\xBB\xBFLICENCE=first second\r\nPORT=8080\r\nDB_PASSWORD=postgres\r\n", true);
+  redactor.learn_file("image: shop:20260101\nmail: {relay: x7Kq91mmZ}\nrestart: unless-stopped\n", false);
+  EXPECT_EQ(redactor.clean(std::string_view("postgres on 8080 got first second and x7Kq91mmZ")),
+            "postgres on 8080 got *** and ***");
+  EXPECT_EQ(redactor.clean_file("a: x7Kq91mmZ\nb: shop:20260101 unless-stopped\n"),
+            "a: REDACTED\nb: shop:20260101 unless-stopped\n");
+}
+
+TEST(Redactor, HidesThePathOfTheRunAlsoAfterAMove) {
+  const Redactor redactor("/home/a/store/shop/T1", {});
+  EXPECT_EQ(
+      redactor.clean(std::string_view("open /home/a/store/shop/T1/data/n1, dir=/srv/old/T1/.work/system")),
+      "open /mnt/data/n1, dir=/mnt/system");
+}
+
+}  // namespace
+}  // namespace ordeal::reproduce
