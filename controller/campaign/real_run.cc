@@ -237,7 +237,7 @@ class Campaign {
     rank_log_lines(lines, {});
     std::set<std::string> shapes;
     std::string quotes;
-    for (const auto& [quote, shape, at, alarm, is_late] : lines) {
+    for (const auto& [quote, shape, at, alarm, number, is_late] : lines) {
       if (is_late && shapes.size() < kQuotesMax && shapes.insert(shape).second &&
           error.find(quote.text) == std::string::npos)
         quotes += fmt::format("\nlog of {}: {}", node_name(quote.node), quote.text);

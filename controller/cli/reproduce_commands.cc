@@ -45,7 +45,9 @@ Result<env::Place> place_of(const reproduce::FailedRun& run, ShrinkFlags& flags)
         "without --attach, or export it as it is");
   const env::Place* known = env::find_place(run.info.environment);
   if (known == nullptr || system_kind(run.plan).runs_on_pipes)
-    return invalid_argument("this run was not on real nodes. Shrink it with `ordeal sim --shrink`");
+    return invalid_argument(
+        "this run was not on real nodes. To shrink a simulated one, repeat its `ordeal sim` command with "
+        "`--shrink FILE`");
   const std::vector<std::string>& repeat = run.info.repeat;
   const auto environment = std::ranges::find(repeat, run.info.environment);
   const std::vector<std::string> its_flags(environment + (environment == repeat.end() ? 0 : 1), repeat.end());
@@ -132,21 +134,22 @@ int shrink_command(ShrinkFlags flags) {
   return kExitValid;
 }
 
-int export_command(const std::string& path, std::string output, const std::vector<std::string>& kinds) {
+int export_command(const std::string& path, std::string output, const std::vector<std::string>& kinds,
+                   const std::string& system) {
   using reproduce::Private;
   std::set<Private> with;
   for (const Private kind : {Private::kEnv, Private::kApplication, Private::kData}) {
     if (std::ranges::count(kinds, reproduce::to_text(kind)) > 0) with.insert(kind);
   }
   Result<reproduce::FailedRun> run = reproduce::read_failed_run(path);
+  if (run.ok() && !system.empty()) run->info.system_folder = fs::absolute(system).lexically_normal();
   if (run.ok() && output.empty()) output = report::directory_name(run->info.protocol) + "-bug";
   const Result<reproduce::Contents> contents =
       run.ok() ? reproduce::export_run(*std::move(run), output, with) : run.error();
   if (!contents.ok()) return exit_with("export", contents.error(), Stage::kNoRun);
   for (const std::string& file : contents->included) print_line("included: " + file);
   for (const std::string& what : contents->missing) print_line("the receiver must supply: " + what);
-  for (const std::string& file : contents->to_read)
-    print_line(fmt::format("note: {} seems to have a credential, which was kept", file));
+  for (const std::string& note : contents->notes) print_line("note: " + note);
   print_line("text: " + (fs::path(output) / reproduce::kIssueFile).string());
   fmt::print(
       "{}",
@@ -188,8 +191,9 @@ void add_shrink_command(CLI::App& app, const std::vector<std::string>& argv, std
 void add_export_command(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& command =
       *app.add_subcommand("export", "Write a bug report for an invalid run into a folder. Nothing is sent.");
-  const auto flags = std::make_shared<std::tuple<std::string, std::string, std::vector<std::string>>>();
-  auto& [run, output, with] = *flags;
+  const auto flags =
+      std::make_shared<std::tuple<std::string, std::string, std::vector<std::string>, std::string>>();
+  auto& [run, output, with, system] = *flags;
   command.add_option("RUN", run, "Export the invalid run in this folder, such as store/latest.")
       ->required()
       ->check(not_empty());
@@ -199,6 +203,9 @@ void add_export_command(CLI::App& app, std::function<int()>& chosen) {
             "Also include these private files: env, application or data. May be repeated.")
       ->check(one_of({"env", "application", "data"}))
       ->allow_extra_args(false);
+  add_value(command, "--system", "SYSTEM", system,
+            "Look for the system's private files in this folder. Default: the one that the run used.")
+      ->transform(found_by(campaign::find_system));
   command.footer(
       "Exit codes: 0 exported, 254 bad arguments or input, 255 internal error.\nSee "
       "docs/guides/report-a-bug.md.");

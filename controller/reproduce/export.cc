@@ -42,18 +42,27 @@ fs::path normal(const fs::path& path) {
   return (path / "").lexically_normal().parent_path();
 }
 
+/// Empty if the file is large or unreadable.
+std::string text_of(const fs::path& file) {
+  const Result<std::string> text = os::read_file(file, kSmallFileBytes);
+  return text.ok() ? *text : "";
+}
+
 std::optional<Private> kind_of(const fs::path& file) {
   const auto is_named = [&](std::initializer_list<const char*> patterns) {
     return std::ranges::any_of(patterns, [&](const char* each) {
       return ::fnmatch(each, file.filename().c_str(), FNM_CASEFOLD) == 0;
     });
   };
+  if (is_named({"system.y*ml"})) return std::nullopt;
   if (is_named({"*compose*.y*ml", "*values*.y*ml"})) return Private::kApplication;
   if (is_named({"*.db", "*.db3", "*.db-*", "*.sqlite*", "*.rdb", "*.aof", "*.dump"})) return Private::kData;
-  const Result<std::string> text = os::read_file(file, kSmallFileBytes);
-  const bool has_login = text.ok() && (text->starts_with("# Netscape HTTP Cookie File") ||
-                                       text->find("PRIVATE KEY-----\n") != std::string::npos);
-  return has_login || is_named({".env", ".env.*", "*.env", ".envrc", ".netrc", ".pgpass"})
+  const std::string text = text_of(file);
+  const bool has_login = text.starts_with("# Netscape HTTP Cookie File") ||
+                         text.find("PRIVATE KEY-----") != std::string::npos ||
+                         text.find("PRIVATE KEY BLOCK-----") != std::string::npos;
+  return has_login ||
+                 is_named({".env", ".env.*", "*.env", ".envrc", ".netrc", ".pgpass", ".npmrc", ".pypirc"})
              ? std::optional(Private::kEnv)
              : std::nullopt;
 }
@@ -75,7 +84,7 @@ class Exporter {
         draft_(std::move(draft)),
         with_(with),
         origin_(run_.info.system_folder.empty() ? run_.directory / run_.plan.system.folder
-                                                : fs::path(run_.info.system_folder)) {}
+                                                : normal(run_.info.system_folder)) {}
 
   Result<Contents> write() && {
     const std::optional<ShrinkResult> shrunk = take_shrunk();
@@ -89,6 +98,10 @@ class Exporter {
     Status status = write_files(redactor);
     if (status.ok()) status = clean_run(redactor);
     if (status.ok()) status = write_plan_and_report();
+    if (system_ && campaign::read_requests(run_.directory).empty())
+      contents_.notes.emplace_back(
+          "the steps send no requests, because the client reported none. See `calls` in "
+          "docs/formats/system.md");
     if (status.ok()) status = os::replace_file(draft_ / kIssueFile, issue_text(issue_of(shrunk, redactor)));
     return status.ok() ? Result<Contents>(contents_) : status.error();
   }
@@ -106,6 +119,10 @@ class Exporter {
         shrunk ? read_failed_run(folder / "kept/search" / fs::path(shrunk->example).filename()) : Error();
     const Result<std::string> text = os::read_file(folder / report::file_names::kPlanGiven);
     Result<Plan> plan = text.ok() ? parse_plan(*text, report::file_names::kPlanGiven) : text.error();
+    if (shrunk && !(example.ok() && plan.ok()))
+      contents_.notes.push_back(fmt::format(
+          "{} is incomplete, so the run is exported as it is. To shrink it again, remove that folder",
+          folder.string()));
     if (!example.ok() || !plan.ok()) return std::nullopt;
     run_ = *std::move(example);
     run_.plan = *std::move(plan);
@@ -116,7 +133,10 @@ class Exporter {
   /// A file that is there already stays. With `is_original`, only private files count.
   void add_folder(const fs::path& from, const fs::path& to, std::optional<Private> kind,
                   bool is_original = false) {
-    const Result<env::IgnoreRules> ignored = env::IgnoreRules::of_folder(from);
+    Result<env::IgnoreRules> ignored = env::IgnoreRules::of_folder(from);
+    if (const auto git = kind == Private::kApplication ? os::read_file(from / ".gitignore") : Error();
+        git.ok() && ignored.ok())
+      ignored->add_patterns(*git);
     std::error_code error;  // Ignored: a folder that is gone has no files.
     for (fs::recursive_directory_iterator at(from, fs::directory_options::skip_permission_denied, error), end;
          at != end; at.increment(error)) {
@@ -156,6 +176,11 @@ class Exporter {
   }
 
   Status read_system() {
+    if (std::error_code ignored; !fs::is_directory(origin_, ignored))  // Ignored: it is then unreadable.
+      return invalid_argument(fmt::format(
+          "the system's folder {} is gone, and its env files are needed to mask their values. Name it with "
+          "--system. If it had none, name the run's copy, which is its folder `system`",
+          origin_.string()));
     const fs::path copy = run_.directory / env::kSystemCopy;
     yaml_ = env::find_system_file(copy).value_or(copy / "system.yaml");
     const Result<std::string> text = os::read_file(yaml_);
@@ -201,6 +226,12 @@ class Exporter {
     for (const SystemOption& option : system_ ? system_->options : std::vector<SystemOption>()) {
       if (!option.secret) continue;
       if (!option.variable.empty()) redactor.learn_value(os::variable(option.variable.c_str()));
+      for (const auto& [to, file] : files_) {
+        const std::string text = file.kind == Private::kEnv ? text_of(file.from) : "";
+        for (const auto& [name, value] : env::find_named_values(text)) {
+          if (name == option.variable) redactor.learn_value(value);
+        }
+      }
       if (const auto text = os::read_file(origin_ / option.file); text.ok()) redactor.learn_file(*text, true);
       files_.erase(place_of(normal(origin_ / option.file)));
       if (!option.optional) contents_.missing.push_back(fmt::format("The secret option {}", option.name));
@@ -208,10 +239,8 @@ class Exporter {
     for (const auto& [to, file] : files_) {
       const bool is_settings =
           file.kind == Private::kEnv || to.extension() == ".yaml" || to.extension() == ".yml";
-      if (const auto text =
-              is_left_out(file) && is_settings ? os::read_file(file.from, kSmallFileBytes) : Error();
-          text.ok())
-        redactor.learn_file(*text, file.kind == Private::kEnv);
+      if (is_left_out(file) && is_settings)
+        redactor.learn_file(text_of(file.from), file.kind == Private::kEnv);
     }
     if (!with_.contains(Private::kApplication)) {
       for (const env::Component& component : application_.components)
@@ -241,13 +270,18 @@ class Exporter {
       if (is_left_out(file)) continue;
       Result<std::string> text = os::read_file(file.from, os::kNoSizeLimit);
       if (!text.ok()) return invalid_argument(text.error().message);
-      std::string clean = file.kind == Private::kData ? *text : redactor.clean_file(*text);
+      std::string clean = redactor.clean_file(*text);
+      if (file.kind == Private::kData && clean != *text) {
+        contents_.missing.push_back(
+            fmt::format("{}, which was left out because it has a secret", to.string()));
+        continue;
+      }
       if (clean != *text)
         contents_.missing.push_back(fmt::format("The values that are {} in {}", kRedacted, to.string()));
       if (file.from == yaml_) clean = move_paths(std::move(clean));
       if (file.kind != Private::kData && clean.size() < kSmallFileBytes &&
           env::mask_credentials(clean) != clean)
-        contents_.to_read.push_back(to);
+        contents_.notes.push_back(fmt::format("{} seems to have a credential, which was kept", to.string()));
       Status status = os::make_folder((draft_ / to).parent_path());
       if (status.ok()) status = os::replace_file(draft_ / to, clean, os::Durable::kNo);
       if (!status.ok()) return status;
@@ -348,6 +382,7 @@ class Exporter {
     });
     for (campaign::LogLine& line : issue.log_lines)
       line.quote.text = redactor.clean(std::string_view(line.quote.text));
+    issue.has_logs = !campaign::node_logs(run_.directory / "nodes", run_.info.node_names).empty();
     issue.contents = contents_;
     return issue;
   }

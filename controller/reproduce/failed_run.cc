@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/driver/load_history.h"
 #include "controller/campaign/stored_run.h"
+#include "controller/report/headline/headline.h"
 #include "controller/report/headline/situation.h"
 #include "controller/store/store.h"
 
@@ -67,6 +68,10 @@ Result<FailedRun> read_failed_run(std::filesystem::path path) {
   if (run.history.empty() || run.history.time(run.history.size() - 1) < run.verdict.length)
     return invalid_argument(
         fmt::format("the history of {} is incomplete. Copy the whole run", path.string()));
+  // Earlier releases stored less of it.
+  if (run.verdict.headline.checker.empty())
+    run.verdict.headline =
+        report::make_headline(run.history, run.verdict.findings, run.info.leaders, run.info.nodes);
   run.faults = report::faults_of(run.history);
   std::erase_if(run.faults, [](const report::FaultRecord& fault) { return !fault.began || fault.came_back; });
   for (std::size_t i = 0; i < run.history.size(); ++i) {

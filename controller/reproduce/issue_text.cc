@@ -103,6 +103,8 @@ std::string steps_of(const Issue& issue) {
         "All its processes and addresses end with it. It needs iproute2, and may use curl, iptables and "
         "strace. The data and the logs stay in a new folder in `/var/tmp`, which it sees as `{}`.\n",
         kRunRoot);
+  } else if (scenario.system == nullptr) {
+    text += "Only Ordeal can start these nodes.\n";
   } else {
     text += run.info.environment == "docker" && !issue.images.empty()
                 ? "Start the application with `docker compose up --build --wait`."
@@ -138,6 +140,7 @@ std::string logs_of(const Issue& issue) {
                     report::with_node_names(node_name(line.quote.node), issue.scenario.run.info.node_names),
                     line.quote.text);
   }
+  if (!issue.has_logs) return "";
   if (lines.empty()) return "\n## Logs\n\nNo node logged an unusual line during these steps.\n";
   return "\n## Logs\n\nThe nodes logged these lines during the steps, and none like them before the first "
          "fault. Each kind of line is shown once.\n\n" +
@@ -157,14 +160,16 @@ std::string issue_text(const Issue& issue) {
   }
   const Contents& contents = issue.contents;
   return fmt::format(
-      "# {}: {} {}\n\n{}\n\n{}{}{}\n## Repeat it with Ordeal\n\n{}\nThat runs the programs in `system`, so "
-      "read them first. `report.html` has the whole run, with a picture of the violation.\n\n"
+      "# {}: {} {}\n\n{}\n\n{}{}{}\n## Repeat it with Ordeal\n\n{}\n{}`report.html` has the whole run, with "
+      "a picture of the violation.\n\n"
       "The attached folder has these files:\n\n{}{}{}",
       escaped(run.info.protocol), escaped(headline.kind),
       kinds.empty() ? "without a fault" : "after " + escaped(report::join_words(kinds)),
       escaped(headline.text), facts_of(issue), steps_of(issue), logs_of(issue),
-      block("", report::command_words(run.info.repeat) + "\n"), list_of(contents.included),
-      contents.missing.empty() ? "" : "\nYou must supply these:\n\n", list_of(contents.missing));
+      block("", report::command_words(run.info.repeat) + "\n"),
+      issue.scenario.system == nullptr ? "" : "That runs the programs in `system`, so read them first. ",
+      list_of(contents.included), contents.missing.empty() ? "" : "\nYou must supply these:\n\n",
+      list_of(contents.missing));
 }
 
 }  // namespace ordeal::reproduce

@@ -14,7 +14,7 @@ namespace ordeal::reproduce {
 struct Contents {
   std::vector<std::string> included;
   std::vector<std::string> missing;  ///< what the receiver must supply, each with the reason
-  std::vector<std::string> to_read;  ///< included, although they look like credentials
+  std::vector<std::string> notes;    ///< for the sender
 };
 
 struct Issue {
@@ -22,6 +22,7 @@ struct Issue {
   std::optional<ShrinkResult> shrunk = {};
   std::vector<std::string> images = {};  ///< "web: shop:1"
   std::vector<campaign::LogLine> log_lines = {};
+  bool has_logs = false;
   Contents contents = {};
 };
 

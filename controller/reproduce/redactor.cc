@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <regex>
 
 namespace ordeal::reproduce {
 namespace {
@@ -17,18 +18,34 @@ bool has_any(std::string_view text, int (*is_wanted)(int)) {
   return std::ranges::any_of(text, [&](char c) { return is_wanted(static_cast<unsigned char>(c)) != 0; });
 }
 
+bool looks_random(std::string_view value) {
+  return has_any(value, std::isdigit) && has_any(value, std::isalpha);
+}
+
+/// Where the name of a run's folder ends, such as /20270101T183113Z-002. npos: there is none.
+std::size_t end_of_run_name(const std::string& text) {
+  static const std::regex name(R"(/\d{8}T\d{6}Z(-\d{3})?(?=/))");
+  std::smatch found;
+  if (text.find('/') == std::string::npos || !std::regex_search(text, found, name)) return std::string::npos;
+  return static_cast<std::size_t>(found.position() + found.length());
+}
+
 }  // namespace
 
-void Redactor::learn_value(std::string_view value) {
+void Redactor::learn_value(std::string_view value, bool is_certain) {
   const bool is_reference = value.starts_with('$') || value.find("{{") != std::string_view::npos;
-  if (value.size() >= env::Secrets::kBytesMin && value.size() <= env::Secrets::kBytesMax && !is_reference &&
-      public_.emplace(value).second)
-    secrets_.add_variable("value", std::string(value));
+  if (value.size() < env::Secrets::kBytesMin || value.size() > env::Secrets::kBytesMax || is_reference ||
+      public_.contains(std::string(value)))
+    return;
+  secrets_.add_variable("value", std::string(value));
+  if (is_certain || looks_random(value)) certain_.add_variable("value", std::string(value));
 }
 
 void Redactor::learn_credentials(std::string_view text) {
   for (const auto& [name, value] : env::find_named_values(text)) {
-    if (!env::names_credential(name) || value.starts_with('$')) continue;
+    // As in TOKEN_TTL=1000.
+    const bool is_amount = value.size() < kLongValueBytes && !has_any(value, std::isalpha);
+    if (!env::names_credential(name) || value.starts_with('$') || is_amount) continue;
     // A log may have the token without its scheme, or one cookie of several.
     for (const std::string_view part : split_at(value, ";")) {
       const std::string_view padded = part.substr(0, part.find_last_not_of('=') + 1);
@@ -42,26 +59,24 @@ void Redactor::learn_file(std::string_view text, bool is_env) {
   learn_credentials(plain);
   for (const auto& [name, value] : env::find_named_values(plain)) {
     const bool is_variable = name == "value" || !has_any(name, std::islower);
-    const bool looks_random = has_any(value, std::isdigit) && has_any(value, std::isalpha) && name != "image";
-    if (value.size() >= kLongValueBytes && !value.starts_with('/') && (is_env || is_variable || looks_random))
-      learn_value(value);
+    if (value.size() >= kLongValueBytes && !value.starts_with('/') &&
+        (is_env || is_variable || (looks_random(value) && name != "image")))
+      learn_value(value, false);
   }
   // A value may have blanks, and a file may be nothing but a password.
   for (const std::string_view line : is_env ? split_at(plain, "\r\n") : std::vector<std::string_view>()) {
     const std::string_view value = without_blanks(line.substr(line.find('=') + 1));
     if (value.size() >= kLongValueBytes && !line.starts_with('#') && !value.starts_with('/'))
-      learn_value(value);
+      learn_value(value, line.find('=') == std::string_view::npos);
   }
 }
 
 std::string Redactor::clean(std::string_view text) const {
   std::string plain = replace_all(std::string(text), run_, kRunRoot);
   // The run may have been elsewhere when it wrote this.
-  const std::string name = run_.substr(run_.rfind('/')) + "/";
-  for (std::size_t at = 0; (at = plain.find(name, at)) != std::string::npos;) {
-    const std::size_t begin = plain.find('/', plain.find_last_of(" \t\n\"'=:,([", at) + 1);
-    plain.replace(begin, at + name.size() - 1 - begin, kRunRoot);
-    at = begin + kRunRoot.size();
+  for (std::size_t end = 0; (end = end_of_run_name(plain)) != std::string::npos;) {
+    const std::size_t begin = plain.find('/', plain.find_last_of(" \t\n\"'=:,([", end - 1) + 1);
+    plain.replace(begin, end - begin, kRunRoot);
   }
   plain = replace_all(std::move(plain), std::string(kRunRoot) + "/.work/", std::string(kRunRoot) + "/");
   return env::mask_credentials(secrets_.mask(plain));
@@ -78,7 +93,7 @@ void Redactor::clean(Value& value) const {
 }
 
 std::string Redactor::clean_file(const std::string& text) const {
-  const std::string masked = secrets_.mask_whole(text);
+  const std::string masked = certain_.mask_whole(text);
   return masked == text ? text : replace_all(masked, env::Secrets::kMask, kRedacted);
 }
 

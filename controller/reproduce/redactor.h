@@ -22,7 +22,8 @@ class Redactor {
   Redactor(std::string run, std::set<std::string> public_words)
       : run_(std::move(run)), public_(std::move(public_words)) {}
 
-  void learn_value(std::string_view value);
+  /// Without `is_certain`, it may be a common word, which the included programs must keep.
+  void learn_value(std::string_view value, bool is_certain = true);
   /// Of a text that may name credentials, such as a command.
   void learn_credentials(std::string_view text);
   /// Of a file that is left out. Besides credentials, that covers the long values of variables, and values
@@ -32,13 +33,14 @@ class Redactor {
   /// For logs, errors and replies.
   [[nodiscard]] std::string clean(std::string_view text) const;
   void clean(Value& value) const;
-  /// For a file that must still work. It replaces only the values that were learned.
+  /// For a file that must still work. It replaces only the values that are certainly secrets.
   [[nodiscard]] std::string clean_file(const std::string& text) const;
 
  private:
   std::string run_;
   std::set<std::string> public_;
   env::Secrets secrets_;
+  env::Secrets certain_;
 };
 
 }  // namespace ordeal::reproduce

@@ -66,12 +66,21 @@ std::string calls_text(const Scenario& scenario, std::int64_t position, bool is_
   return text;
 }
 
+bool has_commands(std::string_view script) {
+  return std::ranges::any_of(split_at(script, "\n"),
+                             [](std::string_view line) { return !line.empty() && line[0] != '#'; });
+}
+
 Value task_of(const Scenario& scenario, NodeId node) {
   std::vector<NodeWords> nodes;
   for (std::uint32_t n = 1; n <= scenario.run.info.nodes; ++n)
     nodes.push_back({node_name(NodeId(n)), n, address_of(NodeId(n)), address_of(NodeId(n)),
                      data_of(NodeId(n)), fmt::format("{}/system", kRunRoot)});
-  const auto& options = scenario.run.plan.system.options;
+  std::map<std::string, std::string> options(scenario.run.plan.system.options.begin(),
+                                             scenario.run.plan.system.options.end());
+  for (const SystemOption& option : scenario.system->options) {
+    if (option.secret) options[option.name] = kRedacted;
+  }
   return parse_json(
              env::NodeTask(*scenario.system, nodes, node, {options.begin(), options.end()}, "", {}).text())
       .value();
@@ -192,16 +201,29 @@ class StepWriter {
     const Op asked = run_.history.op(invoke);
     const Op answered = run_.history.op(end.value_or(invoke));
     const NodeId node = answered.node == kNoNode ? asked.node : answered.node;
+    const bool is_wrong = invoke == run_.verdict.headline.offending;
+    const Duration until = end ? answered.time : run_.shown_at();
+    const bool meets_fault = std::ranges::any_of(faults_, [&](const FaultRecord* fault) {
+      const auto is_within = [&](Duration time) { return time > asked.time && time < until; };
+      return is_within(fault->asked) || is_within(fault->stop_asked.value_or(Duration()));
+    });
+    std::string calls = calls_text(scenario_, answered.index);
+    // A node that was just started may need longer than it did in the run.
+    if (has_commands(calls) && is_wrong && answered.type == OpType::kOk && asked.f == "read")
+      calls = fmt::format("for _ in {{1..20}}; do {{\n{}}} && break; sleep 0.2; done\n", calls);
+    if (has_commands(calls) && meets_fault) calls = fmt::format("{{\n{}}} &\n", calls);
     steps_.emplace(
         asked.time,
-        comment(fmt::format("{:.2f} s{}: {}{}{}", asked.time.seconds(),
+        comment(fmt::format("{:.2f} s{}: {}{}{}{}", asked.time.seconds(),
                             node == kNoNode ? "" : named(", at " + node_name(node)),
                             asked.key.is_nil() ? "" : fmt::format("key {}, ", report::value_words(asked.key)),
                             report::operation_words(asked, end ? &answered : nullptr),
-                            invoke != run_.verdict.headline.offending ? ""
-                            : run_.is_told_by_write()                 ? ". THIS ONE GOES WRONG LATER."
-                                                                      : ". THIS ONE IS WRONG.")) +
-            calls_text(scenario_, answered.index));
+                            meets_fault ? ". It stays open during the next steps" : "",
+                            !is_wrong                 ? ""
+                            : run_.is_told_by_write() ? ". THIS ONE GOES WRONG LATER."
+                                                      : ". THIS ONE IS WRONG.")) +
+            calls);
+    if (meets_fault) steps_.emplace(until + seconds(1), comment("The open request has ended by now."));
   }
 
   [[nodiscard]] std::string fault_words(const FaultRecord& fault) const {
@@ -378,17 +400,14 @@ std::string steps_script(const Scenario& scenario) {
     if (!is_outage && report::is_operation(run.history, invoke)) kinds.insert(run.history.f_text(invoke));
   }
   std::string samples;
-  bool has_commands = false;
   for (const auto& [position, calls] : scenario.calls) {
     const auto at = static_cast<std::size_t>(position);
-    if (at >= run.history.size() || run.history.type(at) != OpType::kOk || calls.as_list() == nullptr ||
+    if (at >= run.history.size() || run.history.type(at) != OpType::kOk ||
         !kinds.insert(run.history.f_text(at)).second)
       continue;
     samples += calls_text(scenario, position, is_outage);
-    for (const Value& call : *calls.as_list())
-      has_commands = has_commands || !detail_text(call, "command").empty();
   }
-  if (!is_outage || !has_commands)
+  if (!is_outage || !has_commands(samples))
     return (samples.empty() ? "" : comment("The load also had requests such as these:") + samples) +
            StepWriter(scenario).write();
   return fmt::format(

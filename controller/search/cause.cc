@@ -175,7 +175,9 @@ std::string Cause::sentence(bool is_proven) const {
   text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   const std::string result = kind == Symptom::Kind::kOutage ? "outage" : symptom;
   const bool is_plural = result.ends_with('s') && !result.ends_with("ss");
-  const char* article = is_plural ? "" : result.find_first_of("aeiou") == 0 ? "an " : "a ";
+  const char* article = is_plural || result.ends_with(" work") ? ""
+                        : result.find_first_of("aeiou") == 0   ? "an "
+                                                               : "a ";
   return fmt::format("{}{} {} {}{}{}.", text, events.size() > 1 && events.size() <= kToldMax ? "," : "",
                      is_proven ? "leads to" : "may lead to", article, result,
                      crash_words.empty() || component.empty() ? "" : " of " + component);

@@ -23,8 +23,8 @@ std::string_view after_any(std::string_view text, std::string_view skipped) {
 std::string_view value_after(std::string_view name, std::string_view rest) {
   const std::string lower = ascii_lower(name);
   // A flag, or SQL's PASSWORD 'text'.
-  const bool needs_sign =
-      !name.starts_with('-') && !(lower == "password" && rest.starts_with(" '")) && lower != "bearer";
+  const bool needs_sign = !name.starts_with('-') && !(lower == "password" && rest.starts_with(" '")) &&
+                          lower != "bearer" && name != "AUTH";
   const std::string_view sign = after_any(after_any(rest, "\\\"'"), " \t");
   const bool has_sign = sign.find_first_of(":=") == 0;
   if (!has_sign && (needs_sign || !rest.starts_with(' '))) return {};
@@ -46,7 +46,7 @@ bool names_credential(std::string_view name) {
       {"passw", "passphrase", "secret", "token", "credential", "authorization", "bearer", "cookie", "session",
        "signature", "apikey", "accesskey", "privatekey"});
   static constexpr auto kEndings =
-      std::to_array<std::string_view>({"_key", "_pass", "_pwd", "_auth", "_salt"});
+      std::to_array<std::string_view>({"_key", "_pass", "_pwd", "_auth", "_salt", "_sig"});
   const std::string lower = replace_all(ascii_lower(name), "-", "_");
   return std::ranges::any_of(kParts,
                              [&](std::string_view part) { return lower.find(part) != std::string::npos; }) ||
@@ -56,10 +56,14 @@ bool names_credential(std::string_view name) {
 
 std::vector<NamedValue> find_named_values(std::string_view text) {
   std::vector<NamedValue> found;
+  std::string_view program;  // The flags for a password differ.
   while (!text.empty()) {
     const std::string_view name(text.begin(), std::ranges::find_if_not(text, is_name_character));
     text.remove_prefix(std::max<std::size_t>(name.size(), 1));
     if (name.empty()) continue;
+    if (name.ends_with("-cli") || name.starts_with("mysql") || name.starts_with("mariadb")) program = name;
+    if (program.starts_with('m') && name.starts_with("-p")) found.push_back({"password", name.substr(2)});
+    if (program.ends_with("-cli") && name == "-a") found.push_back({"password", value_after(name, text)});
     const bool is_url = text.starts_with("://");
     const std::string_view value =
         is_url ? text.substr(3, text.find_first_of("/ \t\n\"'", 3) - 3) : value_after(name, text);
@@ -79,12 +83,12 @@ std::string mask_credentials(std::string_view text) {
   std::string masked;
   std::size_t done = 0;
   for (const auto& [name, value] : find_named_values(text)) {
+    if (value.size() < Secrets::kBytesMin) continue;
     const auto begin = static_cast<std::size_t>(value.data() - text.data());
     const std::string_view last_word = value.substr(value.find_last_of(" =") + 1);
     const bool is_reference =
         value.starts_with('$') || last_word.starts_with('$') || last_word.starts_with("{{");
-    if (begin < done || !names_credential(name) || value.size() < Secrets::kBytesMin || is_reference)
-      continue;
+    if (begin < done || !names_credential(name) || is_reference) continue;
     masked.append(text.substr(done, begin - done)).append(Secrets::kMask);
     done = begin + value.size();
   }

@@ -34,8 +34,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer(("", 8080), Handler).serve_forever()
 """
-FILES = {".env": "LICENCE=env-0815-quince\n", "compose.yaml": "MAIL_LOGIN: compose-0815-quince\n",
-         "values.yaml": "dbPassword: values-0815-quince\n", "orders.db": "data-0815-quince"}
+FILES = {".env": "LICENCE=env-0815-quince\nTOY_TOKEN=declared-0815-quince\n", "compose.yaml": "MAIL_LOGIN: compose-0815-quince\n",
+         "values.yaml": "dbPassword: values-0815-quince\n", "orders.db": "data-0815-quince",
+         "tls.pem": "-----BEGIN PRIVATE KEY-----\r\nkey-0815-quince\r\n"}
 WRITE = ('curl -fsS -i -c jar -H "X-Api-Key: header-0815-quince" -b "sid=cookie-0815-quince" '
          '-H "X-Note: $TOY_TOKEN" "$URL" -d "$MARK"')
 KILL = {"at": "1s", "for": "300ms", "fault": "kill"}
@@ -86,11 +87,14 @@ class Short(Toy):
         for text in ["stored with", "X-Api-Key", "kill -KILL", "read_mark m", "started again", "Not measured"]:
             self.assertIn(text, files["issue.md"])
         self.assertIn("exists already", self.ordeal(254, "export", "store/latest"))
-        self.ordeal(0, "export", "store/latest", "-o", "more", "--with", "env")
-        self.assertEqual((self.top / "more/system/.env").read_text(), FILES[".env"])
+        original = (self.top / "toy").rename(self.top / "old")
+        self.assertIn("Name it with --system", self.ordeal(254, "export", "store/latest", "-o", "more"))
+        self.ordeal(0, "export", "store/latest", "-o", "more", "--with", "env", "--system", original,
+                    program=["env", "-u", "TOY_TOKEN", ORDEAL])
+        self.assertEqual((self.top / "more/system/.env").read_text(), "LICENCE=env-0815-quince\nTOY_TOKEN=REDACTED\n")
 
         moved = (self.top / "toy-bug").rename(self.top / "another place")
-        shutil.rmtree(self.top / "toy")
+        shutil.rmtree(original)
         shutil.rmtree(self.top / "store")
         self.assertIn("Lost write", self.ordeal(1, "run", "--plan", "plan.yaml", cwd=moved,
                                                 program=self.as_ordinary_user(moved)))
@@ -114,7 +118,9 @@ class Short(Toy):
         for command in ["shrink", "export"]:
             self.assertIn("Name the folder of a finished run", self.ordeal(254, command, "toy"))
             self.assertIn("is valid. Name an invalid one", self.ordeal(254, command, next(valid.glob("2*"))))
-        self.assertIn("ordeal sim --shrink", self.ordeal(254, "shrink", next(simulated.glob("2*"))))
+        self.ordeal(0, "export", next(released.glob("0.1/store/stale-read/2*")))
+        self.assertIn("# raft: stale read after partition", (self.top / "raft-bug/issue.md").read_text())
+        self.assertIn("--shrink FILE", self.ordeal(254, "shrink", next(simulated.glob("2*"))))
 
 
 class Long(Toy):

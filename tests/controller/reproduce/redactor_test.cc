@@ -20,6 +20,7 @@ TEST(Credentials, AreFoundByTheWordsAroundThem) {
         "Set-Cookie: id=quince0815; Path=/", "postgres://shop:quince0815@db/shop",
         "GET /orders?access_token=quince0815&page=2", R"({"password": "quince0815"})",
         R"(-d "{\"client_secret\":\"quince0815\"}")", "DB_PASS=quince0815", "server --password quince0815",
+        "mysql -uroot -pquince0815 shop", "redis-cli -h db -a quince0815", "AUTH quince0815",
         "CREATE USER shop PASSWORD 'quince0815'"})
     EXPECT_THAT(env::mask_credentials(text), Not(HasSubstr("quince0815"))) << text;
 }
@@ -41,11 +42,18 @@ TEST(Redactor, MasksTheValuesOfAFileWhereverTheyShow) {
             "a: REDACTED\nb: shop:20260101 unless-stopped\n");
 }
 
+TEST(Redactor, LeavesCommonWordsAndAmountsInPrograms) {
+  Redactor redactor("/run", {});
+  redactor.learn_file("TOKEN_TTL=1000\nDB=connection\nDB_PASSWORD=swordfish\n", true);
+  EXPECT_EQ(redactor.clean_file("create_connection(1000, 'swordfish')"),
+            "create_connection(1000, 'REDACTED')");
+}
+
 TEST(Redactor, HidesThePathOfTheRunAlsoAfterAMove) {
-  const Redactor redactor("/home/a/store/shop/T1", {});
-  EXPECT_EQ(
-      redactor.clean(std::string_view("open /home/a/store/shop/T1/data/n1, dir=/srv/old/T1/.work/system")),
-      "open /mnt/data/n1, dir=/mnt/system");
+  const Redactor redactor("/home/a/test", {});
+  EXPECT_EQ(redactor.clean(std::string_view(
+                "open /home/a/test/data/n1, dir=/srv/20270101T183113Z-002/.work/system, http://n1/test/r1")),
+            "open /mnt/data/n1, dir=/mnt/system, http://n1/test/r1");
 }
 
 }  // namespace
