@@ -69,6 +69,12 @@ ExampleTable examples_of_the_rest() {
        {{"ordeal learn start 1", "Show the first lesson, and copy its files to course/01."},
         {"ordeal learn check", "Check your work."},
         {"ordeal learn hint", "Get a hint."}}},
+      {"shrink",
+       {{"ordeal shrink store/latest", "Shrink the latest run."},
+        {"ordeal shrink store/latest --runs 20 --for 2h", "Measure its failure rate more exactly."}}},
+      {"export",
+       {{"ordeal export store/latest", "Write a report of the latest run."},
+        {"ordeal export store/latest --with application", "Also include the compose file or the chart."}}},
       {"maelstrom", maelstrom},
       {"maelstrom test", maelstrom},
       {"serve",
@@ -86,13 +92,10 @@ ExampleTable examples_of_the_rest() {
 }  // namespace
 
 std::vector<HelpGroup> command_groups() {
-  return {{"Test a system", {"run", "init", "doctor"}},
-          {"Search for bugs", {"search", "sim", "merge"}},
-          {"Check a history", {"check", "convert"}},
-          {"Test a claim", {"experiment", "claims"}},
-          {"Learn", {"learn", "maelstrom"}},
-          {"Look at results", {"serve", "player"}},
-          {"Other commands", {"list", "image"}}};
+  return {{"Test a system", {"run", "init", "doctor"}}, {"Search for bugs", {"search", "sim", "merge"}},
+          {"Report a bug", {"shrink", "export"}},       {"Check a history", {"check", "convert"}},
+          {"Test a claim", {"experiment", "claims"}},   {"Learn", {"learn", "maelstrom"}},
+          {"Look at results", {"serve", "player"}},     {"Other commands", {"list", "image"}}};
 }
 
 std::vector<HelpGroup> flag_groups(std::string_view command) {
@@ -101,15 +104,16 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
       {"--store", "--no-store", "--hashes", "--verbose", "--log-stderr", "--log-net-send", "--log-net-recv",
        "--metrics", "--metrics-wait", "--json", "--junit"}};
   if (command == "run" || command == "sim") {
-    return {{"Seeds",
-             {"--seed", "--seeds", "--test-count", "--keep-going", "--jobs", "--budget", "--campaigns",
-              "--shard", "--shrink", "--for-real-nodes"}},
-            {"System", {"--protocol", "--plant", "--system", "--set", "--nodes"}},
-            {"Load", {"--workload", "--fencing", "--concurrency", "--rate", "--open-loop", "--time-limit"}},
-            {"Faults and checks",
-             {"--nemesis", "--model", "--stop-at-violation", "--recovery", "--check-seconds"}},
-            output,
-            {"Docker and other environments", {"--env", "--attach", "--selector", "--yes"}}};
+    return {
+        {"Seeds",
+         {"--seed", "--seeds", "--test-count", "--keep-going", "--jobs", "--budget", "--campaigns", "--shard",
+          "--shrink", "--for-real-nodes"}},
+        {"System", {"--protocol", "--plant", "--system", "--set", "--nodes"}},
+        {"Load", {"--workload", "--fencing", "--concurrency", "--rate", "--open-loop", "--time-limit"}},
+        {"Faults and checks",
+         {"--nemesis", "--model", "--stop-at-violation", "--recovery", "--check-seconds"}},
+        output,
+        {"Docker and other environments", {"--env", "--attach", "--selector", "--record-replies", "--yes"}}};
   }
   if (command == "maelstrom test") {
     return {{"Nodes", {"--node-count", "--nodes", "--node", "--nodes-file", "--topology", "--init-timeout"}},

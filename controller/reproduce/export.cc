@@ -28,6 +28,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kFaultsToldMax = 8;
+/// An earlier play of a shrunk plan may have prepared the failure, as by a change of leader.
+constexpr std::size_t kRepeatsToldMax = 4;
 constexpr std::size_t kLogLinesMax = 25;
 constexpr std::uint64_t kSmallFileBytes = std::uint64_t{1} << 20U;
 /// In the exported system's folder: the place of the files that were outside it.
@@ -361,7 +363,9 @@ class Exporter {
 
   Issue issue_of(const std::optional<ShrinkResult>& shrunk, const Redactor& redactor) const {
     Issue issue{{run_, system_ ? &*system_ : nullptr, campaign::read_requests(run_.directory),
-                 shrunk ? shrunk->faults : kFaultsToldMax},
+                 !shrunk                                 ? kFaultsToldMax
+                 : run_.faults.size() <= kRepeatsToldMax ? kRepeatsToldMax
+                                                         : shrunk->faults},
                 shrunk};
     for (auto& [position, calls] : issue.scenario.calls) redactor.clean(calls);
     for (const env::Component& component : application_.components)

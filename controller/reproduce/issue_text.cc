@@ -100,7 +100,7 @@ std::string steps_of(const Issue& issue) {
     text += fmt::format(
         "Save this block and the next as `steps.sh`, beside the folder `system`. Run `sudo unshare --net "
         "--mount --pid --fork --mount-proc bash -v steps.sh`.\n"
-        "All its processes and addresses end with it. It needs iproute2, and may use curl, iptables and "
+        "All its processes and addresses end with it. It needs iproute2, and may use curl, jq, iptables and "
         "strace. The data and the logs stay in a new folder in `/var/tmp`, which it sees as `{}`.\n",
         kRunRoot);
   } else if (scenario.system == nullptr) {
@@ -120,12 +120,15 @@ std::string steps_of(const Issue& issue) {
          fmt::format(
              "\n## Steps\n\nThese are the faults, and the requests that show the violation, with their times "
              "in the run. Replies follow `->`.\n"
-             "All the while, {} sent further requests{}.{}\n\n{}",
+             "All the while, {} sent further requests{}.{}{}\n\n{}",
              plural(run.plan.load.concurrency, "client"),
              run.plan.load.rate == 0 ? "" : fmt::format(", up to {} a second in all", run.plan.load.rate),
              earlier == 0 ? ""
                           : fmt::format(" The steps leave out {} of the run.",
                                         plural(earlier, issue.shrunk ? "repeated fault" : "other fault")),
+             run.info.leaders.empty()
+                 ? ""
+                 : "\nIf another node leads in your run, swap the two nodes in the steps.",
              block("sh", steps_script(scenario)));
 }
 

@@ -32,6 +32,7 @@ static void json_fields(JsonFields& json, ShrinkResult& result) {
 namespace {
 
 constexpr const char* kResultFile = "result.json";
+constexpr std::uint32_t kTriesMax = 3;
 constexpr std::uint64_t kKeptBytesMax = std::uint64_t{1} << 30U;
 
 /// Of a replay that has repeated the failure, or else of the first that has a run left to try.
@@ -116,6 +117,7 @@ Result<std::optional<ShrinkResult>> shrink_run(const FailedRun& run, campaign::C
   Result<std::vector<search::Record>> earlier = folder->read_records();
   if (!earlier.ok()) return earlier.error();
   planner.add(*std::move(earlier));
+  std::uint32_t undecided = 0;
   for (std::optional<ShrinkResult> result;;) {
     folder->remove_unrecorded(planner.records());
     folder->prune(planner.records(), {}, kKeptBytesMax);
@@ -139,6 +141,9 @@ Result<std::optional<ShrinkResult>> shrink_run(const FailedRun& run, campaign::C
                              record.failed() && !record.symptoms.empty() ? record.symptoms.back().name
                              : record.is_decided()                       ? ""
                                                                          : record.says));
+    // The shrinker would take such a run for one that passed.
+    undecided = record.is_decided() ? 0 : undecided + 1;
+    if (undecided % kTriesMax != 0) continue;
     if (Status written = folder->write_record(record); !written.ok()) return written.error();
     planner.add({std::move(record)});
   }

@@ -31,6 +31,11 @@ def plain_values(value):
     return {path: one for path, one in members(value).items() if not isinstance(one, (dict, list))}
 
 
+def with_short_times(value):
+    """A sentence of an earlier release says 10.000000s for 10.000 s."""
+    return re.sub(r"\b(\d+\.\d{3})\d{3}s\b", r"\1 s", value) if isinstance(value, str) else value
+
+
 def fields(found):
     """Pairs of a path, with * for each index, and a type. A member that is null has only its path."""
     pairs = set()
@@ -78,7 +83,7 @@ class Compared(OnCopy):
         self.assert_xml_kept(self.release / "outputs" / f"{name}.xml", self.folder / f"{name}.xml",
                              same_findings)
         if same_findings:
-            findings = {path: one for path, one in plain_values(old).items()
+            findings = {path: with_short_times(one) for path, one in plain_values(old).items()
                         if FINDINGS.search(path) and path not in reworded}
             self.assert_values_kept(findings, plain_values(new))
 

@@ -194,9 +194,10 @@ LossFaults faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t 
 std::optional<LostWrite> find_lost_write(const HistoryTable& history, const Finding& finding,
                                          const Witness& witness) {
   if (finding.checker.starts_with("set-full")) return lost_set_element(history, finding, witness);
-  // Without real time, a transaction that misses a write may just be ordered before it.
+  // Without real time or sessions, a transaction that misses a write may just be ordered before it.
   const std::string& code = witness.anomaly;
-  if (code != "incompatible-order" && code != "g-single-realtime") return std::nullopt;
+  if (code != "incompatible-order" && !code.ends_with("-realtime") && !code.ends_with("-process"))
+    return std::nullopt;
   return lost_list_element(history, witness);
 }
 

@@ -98,7 +98,8 @@ class Examples(Case):
 
     def try_example(self, words):
         # These take long, or need more than this test may use. They are parsed, with all validators.
-        if words[0] in ("run", "search", "serve", "doctor", "image", "maelstrom") or "--plant" in words:
+        only_parsed = ("run", "search", "shrink", "export", "serve", "doctor", "image", "maelstrom")
+        if words[0] in only_parsed or "--plant" in words:
             error = self.ordeal(*words, "--not-a-flag", codes=[REFUSED]).stderr
             self.assertIn("The following argument was not expected: --not-a-flag\n", error)
         elif words[:2] == ["claims", "run"]:

@@ -32,6 +32,15 @@ def letters(text):
     return "".join(filter(str.isalnum, text.lower()))
 
 
+def names_of(witness):
+    code = witness["anomaly"]
+    if code != "non-linearizable":
+        return NAMES.get(code) or NAMES.get(code.removesuffix("-realtime").removesuffix("-process"), [code])
+    step = next(each["text"] for each in witness["stuck"] if not each.get("bystander"))
+    is_cas = " cas " in step.partition("(invoked")[0] and "failed" not in step.partition(")")[0]
+    return OF_OBJECTS + (OF_CAS if is_cas else OF_READS)
+
+
 def check(files, *flags):
     done = subprocess.run([os.environ["ORDEAL"], "check", "--json", *flags, *files], capture_output=True, text=True)
     return [each for each in json.loads(done.stdout)["results"] if each["verdict"] == "invalid"]
@@ -78,18 +87,12 @@ class Headlines(unittest.TestCase):
             details = result["details"]
             violation, headline = details["violation"], letters(details["headline"])
             finding = next(each for each in details["findings"] if each["checker"] == violation["checker"])
-            witness = finding["witnesses"][violation.get("witness", 0)] if finding["witnesses"] else finding
-            code = witness["anomaly"]
-            if "witness" not in violation and violation["kind"] == "lost write":
-                # Other reads than the witness's show the loss, so any anomaly of the finding may be named.
-                code = "incompatible-order"
-                self.assertIn(code, [each["anomaly"] for each in finding["witnesses"]])
+            # Without a witness, other reads show the same anomaly better.
+            witnesses = finding["witnesses"] or [finding]
+            witnesses = [witnesses[violation["witness"]]] if "witness" in violation else witnesses
+            code = witnesses[0]["anomaly"]
             codes.add(code)
-            names = NAMES.get(code) or NAMES.get(code.removesuffix("-realtime").removesuffix("-process"), [code])
-            if code == "non-linearizable":
-                step = next(each["text"] for each in witness["stuck"] if not each.get("bystander"))
-                is_cas = " cas " in step.partition("(invoked")[0] and "failed" not in step.partition(")")[0]
-                names = OF_OBJECTS + (OF_CAS if is_cas else OF_READS)
+            names = [name for witness in witnesses for name in names_of(witness)]
             with self.subTest(result["name"]):
                 self.assertTrue(any(letters(name) in headline for name in names), f"{code}: {details['headline']}")
         return codes

@@ -59,7 +59,7 @@ class Postgresql(unittest.TestCase):
         """The key holds 7."""
         driver = mock.MagicMock()
         driver.extensions = types.SimpleNamespace(
-            set_wait_callback=mock.Mock(), TransactionRollbackError=TransactionRollbackError)
+            cursor=object, set_wait_callback=mock.Mock(), TransactionRollbackError=TransactionRollbackError)
         connection = driver.connect.return_value
         connection.info.host = "db"
         connection.notices = []
@@ -245,6 +245,7 @@ class MembersWithDnsNames(unittest.TestCase):
 
         driver = mock.MagicMock(MongoClient=connect)
         driver.errors.PyMongoError = TransactionRollbackError
+        driver.monitoring.CommandListener = object
         modules = {name: driver for name in ("pymongo", "pymongo.read_concern", "pymongo.write_concern")}
         with mock.patch.dict(sys.modules, modules):
             self.assertEqual(self.asked("mongodb", "majority", "linearizable", "true"), ("ok", "n2"))
