@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/make_plan.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/commands.h"
 #include "controller/cli/confirmation.h"

@@ -115,7 +115,7 @@ class Exporter {
   };
 
   std::optional<ShrinkResult> take_shrunk() {
-    const std::optional<ShrinkResult> shrunk = read_shrink_result(run_.directory);
+    std::optional<ShrinkResult> shrunk = read_shrink_result(run_.directory);
     const fs::path folder = run_.directory / kShrunkFolder;
     Result<FailedRun> example =
         shrunk ? read_failed_run(folder / "kept/search" / fs::path(shrunk->example).filename()) : Error();

@@ -59,7 +59,7 @@ std::string calls_text(const Scenario& scenario, std::int64_t position, bool is_
   for (std::uint32_t n = 1; n <= scenario.run.info.nodes; ++n) {
     const std::string name = node_name(NodeId(n));
     text =
-        replace_all(text, "{{" + name + "}}",
+        replace_all(std::move(text), fmt::format("{{{{{}}}}}", name),
                     scenario.has_processes() ? address_of(NodeId(n))
                                              : report::with_node_names(name, scenario.run.info.node_names));
   }
@@ -358,7 +358,7 @@ std::vector<const FaultRecord*> Scenario::faults() const {
 
 std::string start_script(const Scenario& scenario) {
   const FailedRun& run = scenario.run;
-  const std::string set_up = calls_text(scenario, campaign::kSetUpCalls);
+  std::string set_up = calls_text(scenario, campaign::kSetUpCalls);
   if (!scenario.has_processes()) return set_up;
   std::vector<Value> tasks;
   for (std::uint32_t n = 1; n <= run.info.nodes; ++n) tasks.push_back(task_of(scenario, NodeId(n)));

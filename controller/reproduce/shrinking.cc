@@ -87,8 +87,8 @@ Result<ShrinkResult> publish(const search::Shrunk& shrunk, const std::string& na
 }  // namespace
 
 std::string ShrinkResult::rate_text() const {
-  const std::string rate = runs == 0 ? "has failed, but its rate is not measured yet"
-                                     : fmt::format("fails in {} of {}", failed, plural(runs, "run"));
+  std::string rate = runs == 0 ? "has failed, but its rate is not measured yet"
+                               : fmt::format("fails in {} of {}", failed, plural(runs, "run"));
   if (control_runs == 0) return rate;
   return fmt::format("{}. Without its last fault, it fails in {} of {}", rate, control_failed, control_runs);
 }

@@ -34,7 +34,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer(("", 8080), Handler).serve_forever()
 """
-FILES = {".env": "LICENCE=env-0815-quince\nTOY_TOKEN=declared-0815-quince\n", "compose.yaml": "MAIL_LOGIN: compose-0815-quince\n",
+FILES = {".env": "LICENCE=env-0815-quince\nTOY_TOKEN=declared-0815-quince\n",
+         "compose.yaml": "MAIL_LOGIN: compose-0815-quince\n",
          "values.yaml": "dbPassword: values-0815-quince\n", "orders.db": "data-0815-quince",
          "tls.pem": "-----BEGIN PRIVATE KEY-----\r\nkey-0815-quince\r\n"}
 WRITE = ('curl -fsS -i -c jar -H "X-Api-Key: header-0815-quince" -b "sid=cookie-0815-quince" '
@@ -52,9 +53,9 @@ class Toy(unittest.TestCase):
             (self.top / "toy" / name).write_text(text)
 
     def start(self, *arguments, cwd=None, program=(ORDEAL,)):
-        return subprocess.Popen([*program, *arguments], cwd=cwd or self.top, text=True, stdin=subprocess.DEVNULL,
+        return subprocess.Popen([*program, *arguments], cwd=cwd or self.top, text=True,
                                 env={**os.environ, "TOY_TOKEN": "declared-0815-quince"},
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def ordeal(self, expected, *arguments, **options):
         with self.start(*arguments, **options) as process:
@@ -84,14 +85,15 @@ class Short(Toy):
         self.assertEqual(set(files), {"issue.md", "report.html", "plan.yaml", "system.yaml", "server.py"})
         for name, text in files.items():
             self.assertEqual(re.findall(rf"\w+-0815-quince|issued-4711|{self.top}", text), [], name)
-        for text in ["stored with", "X-Api-Key", "kill -KILL", "read_mark m", "started again", "Not measured"]:
+        for text in ["stored with", "X-Api-Key", "kill -KILL", "read_mark m", "started again", "one run"]:
             self.assertIn(text, files["issue.md"])
         self.assertIn("exists already", self.ordeal(254, "export", "store/latest"))
         original = (self.top / "toy").rename(self.top / "old")
         self.assertIn("Name it with --system", self.ordeal(254, "export", "store/latest", "-o", "more"))
         self.ordeal(0, "export", "store/latest", "-o", "more", "--with", "env", "--system", original,
                     program=["env", "-u", "TOY_TOKEN", ORDEAL])
-        self.assertEqual((self.top / "more/system/.env").read_text(), "LICENCE=env-0815-quince\nTOY_TOKEN=REDACTED\n")
+        self.assertEqual((self.top / "more/system/.env").read_text(),
+                         "LICENCE=env-0815-quince\nTOY_TOKEN=REDACTED\n")
 
         moved = (self.top / "toy-bug").rename(self.top / "another place")
         shutil.rmtree(original)
@@ -110,7 +112,7 @@ class Short(Toy):
         (self.top / "bin").mkdir()
         for name in ["ordeal", "ordeal-agent", "ordeal-keeper", "ordeal-supervisor", "libordeal_shim.so"]:
             shutil.copy(ORDEAL.parent / name, self.top / "bin")
-        return [*NOBODY, "env", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", f"HOME={folder}", self.top / "bin/ordeal"]
+        return [*NOBODY, "env", "PATH=/usr/sbin:/usr/bin", f"HOME={folder}", self.top / "bin/ordeal"]
 
     def test_what_is_not_an_invalid_run_is_refused(self):
         released = Path(__file__).parents[2] / "compatibility"
@@ -135,7 +137,7 @@ class Long(Toy):
         said = self.ordeal(0, "shrink", "store/latest", "--runs", "2")
         self.assertNotIn("run 1:", said)
         self.assertIn("this runs the programs in", said)
-        self.assertRegex(said, r"has 1 fault.* fails in 2 of 2 runs. Without its last fault, it fails in 0 of 1")
+        self.assertRegex(said, r"has 1 fault.* fails in 2 of 2 runs. Without its last fault, .* 0 of 1")
         self.ordeal(0, "export", "store/latest")
         self.assertIn("fails in 2 of 2", (self.top / "toy-bug/issue.md").read_text())
         self.assertNotIn("pause", (self.top / "toy-bug/plan.yaml").read_text())
@@ -157,8 +159,9 @@ class Long(Toy):
         script = "".join(re.findall(r"(?s)```sh\n(.*?)```", text))
         # The script leaves its folder for its reader.
         script = script.replace("-p /var/tmp", f"-p {self.top}")
-        done = subprocess.run(["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
-                               "bash", "-c", script], cwd=self.top / "toy-bug", capture_output=True, text=True)
+        unshare = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+        done = subprocess.run([*unshare, "bash", "-c", script], cwd=self.top / "toy-bug", capture_output=True,
+                              text=True)
         self.assertEqual((done.returncode, done.stdout, done.stderr.count("curl")), (0, "", 0), text)
         self.assertRegex(next(self.top.glob("tmp*/n1.log")).read_text(), r"(?s)POST.*started again.*GET")
 

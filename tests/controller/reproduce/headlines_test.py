@@ -1,4 +1,4 @@
-"""The headline of every invalid history names its checker's anomaly. The variable ORDEAL names the program."""
+"""Each headline names the anomaly that its checker named. The variable ORDEAL names the program."""
 import json
 import os
 import random
@@ -15,8 +15,9 @@ NAMES = {
     "g0-realtime": ["real-time violation"], "g1c-realtime": ["real-time violation"],
     "g0-process": ["session order violation"], "g1c-process": ["session order violation"],
     "g2-item": ["write skew", "serialization anomaly"], "g-nonadjacent": ["serialization anomaly"],
-    "incompatible-order": ["diverged reads"], "duplicate-elements": ["duplicate write"], "lost": ["lost write"],
-    "dirty-update": ["dirty write"], "stale": ["stale read"], "read-not-your-write": ["own write missed"],
+    "incompatible-order": ["diverged reads"], "duplicate-elements": ["duplicate write"],
+    "lost": ["lost write"], "dirty-update": ["dirty write"], "stale": ["stale read"],
+    "read-not-your-write": ["own write missed"],
     "not-my-own-write": ["own write missed"], "not-my-last-write": ["own write missed"],
     "internal": ["internal inconsistency", "own write missed", "non-repeatable read"],
     "recovery-too-long": ["no recovery"], "crashed": ["crash"], "forbidden-line": ["forbidden log line"],
@@ -42,7 +43,8 @@ def names_of(witness):
 
 
 def check(files, *flags):
-    done = subprocess.run([os.environ["ORDEAL"], "check", "--json", *flags, *files], capture_output=True, text=True)
+    done = subprocess.run([os.environ["ORDEAL"], "check", "--json", *flags, *files],
+                          capture_output=True, text=True)
     return [each for each in json.loads(done.stdout)["results"] if each["verdict"] == "invalid"]
 
 
@@ -75,7 +77,8 @@ def random_history(rng, operation):
             continue
         asked, answer = operation(rng, lists, number)
         lines.append({**asked, "process": process, "type": "invoke"})
-        waiting[process] = {**lines[-1], **rng.choice([{"type": "fail"}] + 7 * [{"type": "ok", "value": answer}])}
+        outcome = rng.choice([{"type": "fail"}] + 7 * [{"type": "ok", "value": answer}])
+        waiting[process] = {**lines[-1], **outcome}
     lines += waiting.values()
     return "".join(json.dumps({**line, "index": i, "time": i * 1000}) + "\n" for i, line in enumerate(lines))
 
@@ -94,12 +97,14 @@ class Headlines(unittest.TestCase):
             codes.add(code)
             names = [name for witness in witnesses for name in names_of(witness)]
             with self.subTest(result["name"]):
-                self.assertTrue(any(letters(name) in headline for name in names), f"{code}: {details['headline']}")
+                self.assertTrue(any(letters(name) in headline for name in names),
+                                f"{code}: {details['headline']}")
         return codes
 
     def test_published_histories(self):
         published = TOP / "tests/histories"
-        results = check([*published.glob("porcupine-etcd/*.log"), *published.glob("knossos/cas-register/bad/*")])
+        results = check(published.glob("porcupine-etcd/*.log"))
+        results += check(published.glob("knossos/cas-register/bad/*"))
         results += check(published.glob("knossos/mutex/bad/*"), "--model", "mutex")
         results += check(published.glob("porcupine-kv/*bad*"), "--model", "append")
         for model in ["read-committed", "read-atomic", "causal-convergence", "serializable"]:
