@@ -315,7 +315,7 @@ class StepWriter {
                                                                    : std::pair<std::string, std::string>();
     steps_.emplace(fault.asked,
                    comment(fmt::format("{:.2f} s: {}.{}", fault.asked.seconds(), fault_words(fault),
-                                       start.empty() ? " There is no command for it here." : "")) +
+                                       start.empty() ? " This script cannot inject it." : "")) +
                        start);
     if (fault.stop_asked && *fault.stop_asked <= run_.shown_at())
       steps_.emplace(
@@ -362,7 +362,9 @@ std::string start_script(const Scenario& scenario) {
   if (!scenario.has_processes()) return set_up;
   std::vector<Value> tasks;
   for (std::uint32_t n = 1; n <= run.info.nodes; ++n) tasks.push_back(task_of(scenario, NodeId(n)));
+  // Outside its own namespaces, the script would mount over the reader's /mnt and /run.
   std::string text = fmt::format(
+      "[ $$ = 1 ] || {{ echo 'Run this script with the unshare command above.'; exit 1; }}\n"
       "mount --bind \"$(mktemp -d -p /var/tmp)\" {0}; chmod 755 {0}; mount -t tmpfs none /run\n"
       "cp -r system {0}; mkdir -m 777 {0}/system-shared\n"
       "ip link add br0 up type bridge; ip address add 10.118.0.254/24 dev br0; ip link set lo up\n"

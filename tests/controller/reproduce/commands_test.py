@@ -160,6 +160,9 @@ class Long(Toy):
         # The script leaves its folder for its reader.
         script = script.replace("-p /var/tmp", f"-p {self.top}")
         unshare = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+        # As a child, it is not the first process of its namespace.
+        pasted = subprocess.run([*unshare, "bash", "-c", 'bash -c "$0"; exit', script], capture_output=True)
+        self.assertEqual((pasted.returncode, list(self.top.glob("tmp*"))), (1, []))
         done = subprocess.run([*unshare, "bash", "-c", script], cwd=self.top / "toy-bug", capture_output=True,
                               text=True)
         self.assertEqual((done.returncode, done.stdout, done.stderr.count("curl")), (0, "", 0), text)
