@@ -73,7 +73,7 @@ class Compared(OnCopy):
         if same_cases:
             self.assertEqual(xml_outcomes(new), xml_outcomes(old))
 
-    def assert_output(self, name, finished, same_findings=True, reworded=()):
+    def assert_output(self, name, finished, same_findings=True, reworded=(), worded=with_short_times):
         old = read_json(self.release / "outputs" / f"{name}.json")
         self.assertEqual(finished.returncode, old["exit_code"], finished.stderr)
         new = json.loads(finished.stdout)
@@ -83,7 +83,7 @@ class Compared(OnCopy):
         self.assert_xml_kept(self.release / "outputs" / f"{name}.xml", self.folder / f"{name}.xml",
                              same_findings)
         if same_findings:
-            findings = {path: with_short_times(one) for path, one in plain_values(old).items()
+            findings = {path: worded(one) for path, one in plain_values(old).items()
                         if FINDINGS.search(path) and path not in reworded}
             self.assert_values_kept(findings, plain_values(new))
 
@@ -125,7 +125,8 @@ class Outputs(Compared):
         for name, command in self.commands("merged", 4):
             with self.subTest(name):
                 finished = self.report(name, command)
-                self.assert_output(name, finished)
+                # A merge checks nothing again, so it quotes the stored sentences.
+                self.assert_output(name, finished, worded=lambda stored: stored)
                 self.assertIn(f"written by Ordeal {BUILD}", finished.stderr)
 
     def test_the_failure_in_old_shards_keeps_its_run_and_is_not_shrunk(self):
