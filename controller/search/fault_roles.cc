@@ -138,8 +138,8 @@ std::string words_of(const FaultRequest& request) {
   if (words.empty()) return "the fault " + label_of(request) + (request.target.empty() ? "" : " on {}");
   const FaultTraits& fault = fault_traits(request.fault);
   const std::string far_end = request.to.empty() || request.to == "clients" ? "the clients"
-                              : request.to == kToPeers                      ? "its peers"
-                                                                            : request.to;
+                              : request.to == kToPeers ? has_one_node(request) ? "its peers" : "their peers"
+                                                       : request.to;
   if (fault.kind == FaultKind::kRequest) return words + " and " + far_end;
   return request.to.empty() ? words : words + " from " + far_end;
 }
