@@ -26,6 +26,8 @@ ORDEAL_DOCKER_PACKAGES=(docker.io 'docker-cli?' curl etcd-server)
 ORDEAL_SHOP_PACKAGES=(busybox-static gosu 'postgresql-15?' python3-psycopg2 python3-redis redis-server sqlite3)
 # The machines of tests/ssh/lab. Installed without starting the server.
 ORDEAL_SSH_PACKAGES=(openssh-client openssh-server sudo nftables)
+# The guest of --env vm. Its kernel is only downloaded.
+ORDEAL_GUEST_PACKAGES=(qemu-system-x86 erofs-utils busybox-static kmod)
 
 ORDEAL_PROGRAMS=(ordeal ordeal-node ordeal-agent ordeal-keeper ordeal-supervisor ordeal-verify ordeal-shim)
 

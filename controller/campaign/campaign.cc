@@ -1,6 +1,7 @@
 #include "controller/campaign/campaign.h"
 
 #include "controller/campaign/child_run.h"
+#include "controller/campaign/guest/guest_run.h"
 #include "controller/campaign/sim_run.h"
 #include "controller/env/application.h"
 #include "controller/env/pipes/pipes.h"
@@ -83,8 +84,10 @@ Status load_system(CampaignOptions& options) {
       application != nullptr && options.attach.empty() && application->environment != options.place->name)
     return invalid_argument(fmt::format("{} is an application, which only --env {} can start",
                                         options.system->name(options.plan), application->environment));
-  if (options.system->needs_shared_folder() && options.place->name != env::kDefaultPlace)
+  if (options.system->needs_shared_folder() && options.place->name != env::kDefaultPlace &&
+      !options.place->is_guest)
     return invalid_argument("system.yaml uses {{shared}}, which only local nodes have. Use --env local");
+  if (Status fits = options.place->is_guest ? check_guest(options) : Status(); !fits.ok()) return fits;
   if (Status guarded = guard_secrets(options); !guarded.ok()) return guarded;
   if (runs_local_programs(options)) {
     const std::vector<std::string> missing = options.system->missing_needs(options.plan);
@@ -132,7 +135,7 @@ Result<RunResult> run_campaign(CampaignOptions options, Observer& observer) {
   if (!options.system) {
     if (Status prepared = prepare_campaign(options); !prepared.ok()) return prepared.error();
   }
-  return run_in_child(options, observer);
+  return options.place->is_guest ? run_in_guest(options, observer) : run_in_child(options, observer);
 }
 
 Result<RunResult> run_campaign(CampaignOptions options) {

@@ -38,6 +38,10 @@ struct CampaignOptions {
   bool records_replies = false;  ///< also if it is attached, where they may hold real data
   double check_seconds = 120;    ///< for the checkers together
 
+  // Only inside a guest. Such a run leaves its report to the host, and saves no data.
+  std::function<std::uint64_t()> take_seed;     ///< once the cluster is set up; it replaces the plan's
+  std::function<void(Duration)> before_events;  ///< gets the time of the history's next lines
+
   // Simulated runs only.
   bool for_real_nodes = false;  ///< judged by the history alone
 

@@ -131,15 +131,22 @@ void ChildChannel::send(std::string_view message) {
 }
 
 void ChildChannel::replay(Observer& observer) {
-  const std::int64_t before = offset_;
-  std::array<char, 16'384> buffer{};
+  replay(take_sent(), observer);
+}
+
+Bytes ChildChannel::take_sent() {
+  Bytes sent;
+  std::array<char, 1024> buffer{};
   for (ssize_t got = 0; (got = ::pread(file_.get(), buffer.data(), buffer.size(), offset_)) > 0;
        offset_ += got)
-    unread_.append(buffer.data(), static_cast<std::size_t>(got));
-  if (offset_ == before) return;
+    sent.append(buffer.data(), static_cast<std::size_t>(got));
   // Frees what has been read, so that a long run does not fill the memory. Ignored: it is only an economy.
-  ::fallocate(file_.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, offset_);
+  if (!sent.empty()) ::fallocate(file_.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, offset_);
+  return sent;
+}
 
+void ChildChannel::replay(std::string_view sent, Observer& observer) {
+  unread_ += sent;
   Decoder frames(unread_);
   std::size_t used = 0;
   for (std::string_view message = frames.bytes(); frames.ok(); message = frames.bytes()) {

@@ -29,6 +29,9 @@ class ChildChannel final : public Observer {
 
   /// Passes on what the child has sent since the last call.
   void replay(Observer& observer);
+  /// `replay` in two steps, for an observer on another machine.
+  [[nodiscard]] Bytes take_sent();
+  void replay(std::string_view sent, Observer& observer);
   /// What `finished` sent, once it has been replayed: a result without verdict, info and history.
   [[nodiscard]] const std::optional<Result<RunResult>>& outcome() const { return outcome_; }
   /// The length of the history, once the checkers have started.

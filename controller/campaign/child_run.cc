@@ -81,16 +81,6 @@ Result<RunResult> run_without_throwing(const CampaignOptions& options, Observer&
   }
 }
 
-[[noreturn]] void be_child(const CampaignOptions& options, ChildChannel& channel) {
-  const Result<int> code = options.place->enter([&] {
-    channel.finished(run_without_throwing(options, channel));
-    return 0;
-  });
-  if (!code.ok()) channel.finished(code.error());
-  std::fflush(nullptr);
-  ::_exit(code.ok() ? *code : 0);
-}
-
 /// Negative: fork failed, and errno says why.
 pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const ParentSignals& signals) {
   // Held back until there is somebody to pass them on to.
@@ -141,6 +131,18 @@ Error lost_run(int status) {
   return {ErrorCode::kInternal, fmt::format("the run ended with {} before it had a verdict", how)};
 }
 
+}  // namespace
+
+void be_child(const CampaignOptions& options, ChildChannel& channel) {
+  const Result<int> code = options.place->enter([&] {
+    channel.finished(run_without_throwing(options, channel));
+    return 0;
+  });
+  if (!code.ok()) channel.finished(code.error());
+  std::fflush(nullptr);
+  ::_exit(code.ok() ? *code : 0);
+}
+
 Result<RunResult> complete_from_store(RunResult result, std::uint64_t events) {
   Result<report::RunInfo> info = read_run_info(result.directory);
   if (!info.ok()) return info.error();
@@ -153,8 +155,6 @@ Result<RunResult> complete_from_store(RunResult result, std::uint64_t events) {
   result.history = *std::move(history);
   return result;
 }
-
-}  // namespace
 
 Result<RunResult> run_in_child(const CampaignOptions& options, Observer& observer) {
   fill_closed_streams();

@@ -24,7 +24,8 @@ Status write_result(const report::RunDirectory& run, report::ReportInput& input,
   const PlayerSource& player = options.player;
   Status status = run.write_run_info(input.info);
   if (status.ok()) status = run.write_verdict(verdict);
-  if (!status.ok() || (!options.reports_valid && verdict.verdict == report::RunVerdict::kValid))
+  if (!status.ok() || !options.reports ||
+      (!options.reports_valid && verdict.verdict == report::RunVerdict::kValid))
     return status;
   // Before the report, which links to it. A run whose player fails still gets its report.
   const Status played =

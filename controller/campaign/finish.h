@@ -15,6 +15,7 @@ struct FinishOptions {
   /// Gets run.json, verdict.json and report.html. Null: nothing is written, and finishing cannot fail.
   const report::RunDirectory* directory = nullptr;
   PlayerSource player = {};   ///< for player.html in that directory
+  bool reports = true;        ///< false: no verdict gets report.html
   bool reports_valid = true;  ///< false: only another verdict gets report.html
 };
 

@@ -68,33 +68,6 @@ std::vector<std::string> repeat_command(const CampaignOptions& options, const st
   return command;
 }
 
-report::RunInfo describe(const CampaignOptions& options, const std::filesystem::path& run) {
-  report::RunInfo info;
-  info.name = options.plan.name;
-  info.seed = options.seed();
-  info.started = os::now().wall;
-  info.command = options.argv;
-  info.repeat = repeat_command(options, run);
-  info.environment = options.place->name;
-  info.protocol = options.system->name(options.plan);
-  info.workload = options.plan.workload.name;
-  info.nodes = options.plan.nodes;
-  info.node_names = options.plan.system.node_names;
-  info.system_folder = options.plan.system.folder;
-  info.plants = options.plan.plants;
-  info.versions = report::build_versions();
-  if (options.attach.empty() && options.place->runs_local_programs) {
-    const std::string version = options.system->version(options.plan);
-    if (!version.empty()) info.versions[info.protocol] = version;
-  }
-  info.machine = report::describe_machine();
-  if (system_kind(options.plan).runs_on_pipes) return info;  // Few such nodes use the disk.
-  if (options.is_brief) return info;
-  if (const Result<double> rate = env::measure_sync_rate(run); rate.ok())
-    info.machine.fdatasync_per_second = *rate;
-  return info;
-}
-
 std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup& seen) {
   std::vector<report::ComponentInfo> components;
   if (plan.system.node_names.empty()) return components;
@@ -144,8 +117,8 @@ class Campaign {
         requests_(options.attach.empty() || options.records_replies) {}
 
   Result<RunResult> execute() {
-    info_ = describe(options_, run_.path());
-    if (Status status = write_beginning(); !status.ok()) return status.error();
+    info_ = describe_run(options_, run_.path());
+    if (Status status = write_beginning(options_, run_, info_); !status.ok()) return status.error();
     observer_.started(info_, run_.path());
     const Status driven = drive();
     if (cluster_ && (!driven.ok() || !cluster_->holds_data())) cluster_.reset();
@@ -163,18 +136,6 @@ class Campaign {
   }
 
  private:
-  Status write_beginning() {
-    Plan plan = options_.plan;
-    // From where the plan is. The paths of an application's files start in the original folder.
-    if (system_kind(plan).has_folder && options_.system->application() == nullptr)
-      plan.system.folder = env::kSystemCopy;
-    const std::string executed = print_plan(plan);
-    Status status = run_.write_plan_given(options_.plan_given.empty() ? executed : options_.plan_given);
-    if (status.ok()) status = run_.write_plan_executed(executed);
-    if (status.ok()) status = run_.write_run_info(info_);
-    return status;
-  }
-
   Result<std::unique_ptr<env::Cluster>> start_cluster() {
     if (Status made = os::make_folder(folders_.logs()); !made.ok()) return made.error();
     const Plan& plan = options_.plan;
@@ -191,7 +152,7 @@ class Campaign {
     cluster_options.lists_file_calls = lists_file_calls();
     cluster_options.lists_sends = options_.lists_sends;
     cluster_options.stops_by_kill = options_.is_brief;
-    cluster_options.defers_removal = secrets_.empty();
+    cluster_options.defers_removal = secrets_.empty() && !options_.take_seed;
     cluster_options.log_directory = folders_.logs();
     may_listen_ = !system_kind(plan).runs_on_pipes && !env::file_call_environment(cluster_options).empty();
     env::ask_for_holders(plan, cluster_options);
@@ -275,6 +236,7 @@ class Campaign {
     endpoints_ = cluster_->endpoints();
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
+    if (options_.take_seed) plan.seed = options_.take_seed();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
                                              : make_workload(plan);
     if (!workload.ok()) return workload.error();
@@ -284,7 +246,8 @@ class Campaign {
     round_logs_ = RoundLogs(folders_.logs(), info_.node_names);
     if (system_kind(plan).has_folder) assertions_.emplace(folders_.logs(), secrets_).follow(Duration());
     const MonotonicTime start = os::monotonic_now();
-    RunLoop loop(plan, options_.seed(), *std::move(workload), connection->make_client, start, *hosting);
+    RunLoop loop(plan, plan.seed.value_or(options_.seed()), *std::move(workload), connection->make_client,
+                 start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);
     if (connection->on_start) connection->on_start(start);
     watch(loop, *connection, *cluster_, start);
@@ -340,6 +303,7 @@ class Campaign {
   void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster, MonotonicTime start) {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> events) {
+      if (options_.before_events) options_.before_events(events.back().time);
       const std::vector<Op> operations = requests_.take(events);
       if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
       secrets_.empty() ? recorder_->append(operations) : recorder_->append(masks_.mask(operations, secrets_));
@@ -416,6 +380,7 @@ class Campaign {
                                           {.plan = &options_.plan,
                                            .directory = &run_,
                                            .player = {options_.plan.maelstrom ? &options_.plan : nullptr},
+                                           .reports = !options_.take_seed,
                                            .reports_valid = !options_.is_brief});
     if (result.ok()) result->driver = driven_;
     return result;
@@ -446,10 +411,53 @@ class Campaign {
 
 }  // namespace
 
-Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
+report::RunInfo describe_run(const CampaignOptions& options, const std::filesystem::path& run) {
+  report::RunInfo info;
+  info.name = options.plan.name;
+  info.seed = options.seed();
+  info.started = os::now().wall;
+  info.command = options.argv;
+  info.repeat = repeat_command(options, run);
+  info.environment = options.place->name;
+  info.protocol = options.system->name(options.plan);
+  info.workload = options.plan.workload.name;
+  info.nodes = options.plan.nodes;
+  info.node_names = options.plan.system.node_names;
+  info.system_folder = options.plan.system.folder;
+  info.plants = options.plan.plants;
+  info.versions = report::build_versions();
+  if (options.attach.empty() && options.place->runs_local_programs && !options.place->is_guest) {
+    const std::string version = options.system->version(options.plan);
+    if (!version.empty()) info.versions[info.protocol] = version;
+  }
+  info.machine = report::describe_machine();
+  if (system_kind(options.plan).runs_on_pipes) return info;  // Few such nodes use the disk.
+  if (options.is_brief || options.place->is_guest) return info;
+  if (const Result<double> rate = env::measure_sync_rate(run); rate.ok())
+    info.machine.fdatasync_per_second = *rate;
+  return info;
+}
+
+Status write_beginning(const CampaignOptions& options, const report::RunDirectory& run,
+                       const report::RunInfo& info) {
+  Plan plan = options.plan;
+  // From where the plan is. The paths of an application's files start in the original folder.
+  if (system_kind(plan).has_folder && options.system->application() == nullptr)
+    plan.system.folder = env::kSystemCopy;
+  const std::string executed = print_plan(plan);
+  Status status = run.write_plan_given(options.plan_given.empty() ? executed : options.plan_given);
+  if (status.ok()) status = run.write_plan_executed(executed);
+  return status.ok() ? run.write_run_info(info) : status;
+}
+
+Result<report::RunDirectory> create_run(const CampaignOptions& options, Observer& observer) {
   const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, os::now().wall);
   if (!swept.empty()) observer.note(NoteKind::kSetup, report::to_text(swept));
-  auto run = report::Store(options.store).create(options.plan.name, os::now().wall);
+  return report::Store(options.store).create(options.plan.name, os::now().wall);
+}
+
+Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
+  auto run = create_run(options, observer);
   if (!run.ok()) return run.error();
   MaskingObserver masking(observer, options.system->secrets());
   Result<RunResult> result = Campaign(options, masking, *std::move(run)).execute();

@@ -1,5 +1,6 @@
 #include "controller/campaign/round_logs.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "controller/campaign/log_lines.h"
@@ -42,6 +43,21 @@ RoundLogs::RoundLogs(std::filesystem::path folder, const std::vector<std::string
   for (const auto& [file, node] : node_logs(folder_, node_names))
     logs_.push_back({file.lexically_relative(folder_), node});
   note_sizes(Duration());
+}
+
+RoundLogs RoundLogs::read(const std::filesystem::path& run, const std::filesystem::path& folder) {
+  RoundLogs stored(folder, {});
+  for (Log& log : stored.logs_) log.sizes.clear();
+  std::ifstream stream(run / kLogLinesFile);
+  for (std::string line; std::getline(stream, line);) {
+    const Result<Value> size = parse_json(line);
+    for (Log& log : stored.logs_) {
+      if (size.ok() && log.file == detail_text(*size, "log"))
+        log.sizes.push_back({Duration(detail_number(*size, "time")), 0,
+                             static_cast<std::uint64_t>(detail_number(*size, "lines"))});
+    }
+  }
+  return stored;
 }
 
 void RoundLogs::note_sizes(Duration now) {

@@ -17,6 +17,8 @@ class RoundLogs {
   RoundLogs() = default;
   /// Follows the logs that are in this folder now, at time zero of the history.
   RoundLogs(std::filesystem::path folder, const std::vector<std::string>& node_names);
+  /// Those of a stored run, ready for `excerpts`.
+  [[nodiscard]] static RoundLogs read(const std::filesystem::path& run, const std::filesystem::path& folder);
 
   void note_sizes(Duration now);
   /// Call it after the last note, and before secrets are masked, which changes the sizes.

@@ -6,7 +6,7 @@ ordeal_library(cli
   SOURCES brief_text.cc check_command.cc claims_command.cc command_line.cc completion.cc completion_values.cc confirmation.cc
           convert_command.cc experiment_command.cc help.cc help_tables.cc kubernetes.cc learn_command.cc learn_student.cc
           list_command.cc maelstrom_command.cc merge_command.cc numbers.cc parallel_options.cc plan_options.cc progress_line.cc
-          reproduce_commands.cc results.cc rounds_text.cc run_command.cc run_printer.cc search_command.cc search_results.cc serve_command.cc shard_printer.cc sim_command.cc sim_flags.cc sim_search.cc
+          replay_command.cc reproduce_commands.cc results.cc rounds_text.cc run_command.cc run_printer.cc search_command.cc search_results.cc serve_command.cc shard_printer.cc sim_command.cc sim_flags.cc sim_search.cc
           sim_program.cc sim_seed.cc sim_shards.cc small_commands.cc ssh_options.cc terminal.cc
   DEPS ordeal::campaign ordeal::experiment_batch ordeal::learn ordeal::reproduce ordeal::results ordeal::search ordeal::serve ordeal::shards CLI11::CLI11
   PRIVATE_DEPS ordeal::duties ordeal::faults ordeal::large_blocks ordeal::protocols ordeal::workloads)

@@ -15,6 +15,7 @@ namespace ordeal::cli {
 
 void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_shrink_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
+void add_replay_command(CLI::App& app, std::function<int()>& chosen);
 void add_export_command(CLI::App& app, std::function<int()>& chosen);
 void add_serve_command(CLI::App& app, std::function<int()>& chosen);
 void add_player_command(CLI::App& app, std::function<int()>& chosen);

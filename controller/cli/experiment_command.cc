@@ -42,7 +42,9 @@ void add_store_flag(CLI::App& command, ExperimentOptions& options) {
 
 void add_running_flags(CLI::App& command, ExperimentOptions& options) {
   std::vector<std::string> environments = {experiments::kSimulator};
-  for (const env::Place& place : env::places()) environments.emplace_back(place.name);
+  for (const env::Place& place : env::places()) {
+    if (!place.is_guest) environments.emplace_back(place.name);
+  }
   add_value(command, "--env", "ENV", options.command.environment,
             "Use only this environment: sim, or one that `ordeal run --env` accepts. Default: sim and "
             "then local, unless the file excludes one")

@@ -69,6 +69,9 @@ ExampleTable examples_of_the_rest() {
        {{"ordeal learn start 1", "Show the first lesson, and copy its files to course/01."},
         {"ordeal learn check", "Check your work."},
         {"ordeal learn hint", "Get a hint."}}},
+      {"replay",
+       {{"ordeal replay store/latest", "Repeat the latest run, which `ordeal run --env vm` has made."},
+        {"ordeal replay store/latest --until 14.9s --shell n2", "Stop it there, and open a shell in n2."}}},
       {"shrink",
        {{"ordeal shrink store/latest", "Shrink the latest run."},
         {"ordeal shrink store/latest --runs 20 --for 2h", "Measure its failure rate more exactly."}}},
@@ -92,10 +95,10 @@ ExampleTable examples_of_the_rest() {
 }  // namespace
 
 std::vector<HelpGroup> command_groups() {
-  return {{"Test a system", {"run", "init", "doctor"}}, {"Search for bugs", {"search", "sim", "merge"}},
-          {"Report a bug", {"shrink", "export"}},       {"Check a history", {"check", "convert"}},
-          {"Test a claim", {"experiment", "claims"}},   {"Learn", {"learn", "maelstrom"}},
-          {"Look at results", {"serve", "player"}},     {"Other commands", {"list", "image"}}};
+  return {{"Test a system", {"run", "init", "doctor"}},     {"Search for bugs", {"search", "sim", "merge"}},
+          {"Report a bug", {"replay", "shrink", "export"}}, {"Check a history", {"check", "convert"}},
+          {"Test a claim", {"experiment", "claims"}},       {"Learn", {"learn", "maelstrom"}},
+          {"Look at results", {"serve", "player"}},         {"Other commands", {"list", "image"}}};
 }
 
 std::vector<HelpGroup> flag_groups(std::string_view command) {

@@ -1,6 +1,7 @@
 // The `ordeal` program: parses the command line and calls one command.
 
 #include "controller/campaign/exit_code.h"
+#include "controller/campaign/guest/init.h"
 #include "controller/cli/check_command.h"
 #include "controller/cli/command_line.h"
 #include "controller/cli/commands.h"
@@ -172,6 +173,8 @@ int run_program(int argc, char** argv) {
     return exit_with(commands::kClientCommand, commands::run_client(argv[2]), Stage::kNoRun);
   if (argc == 4 && std::string(argv[1]) == env::docker::kReapCommand)
     return exit_with(env::docker::kReapCommand, env::docker::reap_run(argv[2], argv[3]), Stage::kRun);
+  if (argc == 2 && std::string(argv[1]) == campaign::kGuestCommand)
+    return exit_with(campaign::kGuestCommand, campaign::be_guest_init(), Stage::kRun);
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
   if (argc > 1 && std::string(argv[1]) == shards::kShardPodCommand) {
     ShardPrinter printer;
@@ -190,6 +193,7 @@ int run_program(int argc, char** argv) {
   Commands commands;
   commands.add_run(app, argc, argv);
   add_search_command(app, commands.run.argv, commands.chosen);
+  add_replay_command(app, commands.chosen);
   add_shrink_command(app, commands.run.argv, commands.chosen);
   add_export_command(app, commands.chosen);
   commands.add_sim(app);

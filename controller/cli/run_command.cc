@@ -9,12 +9,14 @@
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
+#include "controller/cli/sim_search.h"
 #include "controller/cli/ssh_options.h"
 #include "controller/cli/terminal.h"
 #include "controller/env/application.h"
 #include "controller/env/places.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/report/encode.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/shards/run_shards.h"
 #include "controller/sim/settings.h"
@@ -28,6 +30,8 @@
 
 namespace ordeal::cli {
 namespace {
+
+constexpr std::uint64_t kRunsMax = 10'000;
 
 /// Where a run is to take place.
 struct Where {
@@ -165,13 +169,16 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
   print_run_result(*result);
   if (is_only_run && !campaign::interrupted())
     fmt::print("{}", next_line(step_after_run(run, result->verdict.verdict, checking)));
+  if (!result->info.inspect.empty())
+    print_line("shell before the violation: " + report::command_words(result->info.inspect));
   if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());
   return row;
 }
 
-/// Makes all `count` runs, or those of `shard` if it is not null.
-int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExport& metrics,
+/// Makes all runs, or those of `shard` if it is not null.
+int run_each_seed(campaign::CampaignOptions run, const RunCommandOptions& options, MetricsExport& metrics,
                   shards::ShardWriter* shard) {
+  const std::uint32_t count = options.test_count;
   const std::uint64_t first = run.plan.seed ? *run.plan.seed : campaign::draw_seed();
   const Shard part = shard != nullptr ? shard->shard() : Shard{1, 1};
   const std::uint64_t share = shards::share_of_shard(part, count - 1);
@@ -194,6 +201,8 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExp
       shards::log_run(*shard, {run.seed(), rows.back().exit_code, shards::run_of_report(rows.back().report),
                                recorded_errors().size() > errors ? recorded_errors().back() : "",
                                os::monotonic_now() - began});
+    // A set-up that fails would fail for every seed.
+    if (options.seeds && (rows.back().exit_code == kExitInvalid || rows.back().verdict.empty())) break;
   }
   fmt::print("{}", run_table(std::move(rows)));
   return worst;
@@ -201,11 +210,11 @@ int run_each_seed(campaign::CampaignOptions run, std::uint32_t count, MetricsExp
 
 int run_here(campaign::CampaignOptions run, const RunCommandOptions& options, MetricsExport& metrics) {
   campaign::end_at_next_chance();  // between two runs
-  if (!options.shard) return run_each_seed(std::move(run), options.test_count, metrics, nullptr);
+  if (!options.shard) return run_each_seed(std::move(run), options, metrics, nullptr);
   ShardPrinter printer;
   auto shard = shards::begin_run_shard(run, *options.shard, options.test_count, options.attach, printer);
   if (!shard.ok()) return failed(shard.error());
-  const int code = run_each_seed(std::move(run), options.test_count, metrics, &*shard);
+  const int code = run_each_seed(std::move(run), options, metrics, &*shard);
   return finish_shard(*shard, shards::ShardState::kFinished, code);
 }
 
@@ -241,6 +250,18 @@ Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
                                if (info.ok() && verdict.ok())
                                  record_result(result_of(*info, *verdict, folder));
                              });
+}
+
+/// Turns --seeds into a first seed and a count.
+Status take_seeds(RunCommandOptions& options) {
+  if (!options.seeds) return {};
+  const Result<campaign::SeedRange> seeds = parse_seeds(*options.seeds);
+  if (!seeds.ok()) return seeds.error();
+  if (seeds->last - seeds->first >= kRunsMax)
+    return invalid_argument(fmt::format("--seeds has more than {} seeds. Name fewer", kRunsMax));
+  options.plan.seed = seeds->first;
+  options.test_count = static_cast<std::uint32_t>(seeds->last - seeds->first + 1);
+  return {};
 }
 
 }  // namespace
@@ -282,7 +303,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");
   add_text(command, "--store", "FOLDER", options.store, "Save runs in this folder. Default: store.");
-  add_number(command, "--test-count", {1, 10'000}, options.test_count,
+  add_number(command, "--test-count", {1, kRunsMax}, options.test_count,
              "Run N times, with consecutive seeds. Default: 1.");
   add_shard_option(
       command, options.shard,
@@ -298,6 +319,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
   add_verbose_flag(command);
   add_metrics_options(command, options.metrics);
   add_parallel_option(command, options.parallel, "the runs of --test-count");
+  add_value(command, "--seeds", "FIRST..LAST", options.seeds,
+            "Run these seeds until one is invalid, such as 1..50. With --env vm, they share one start.")
+      ->excludes("--seed", "--test-count", "--shard", "--parallel");
   add_kubernetes_options(command, options.places);
   add_secret_option(command, options.places);
   add_ssh_options(command, options.places);
@@ -307,6 +331,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
 
 int run_command(const RunCommandOptions& given) {
   RunCommandOptions options = given;
+  if (Status taken = take_seeds(options); !taken.ok()) return refuse_run(taken.error());
   if (Status fit = check_parallel_flags(options.parallel); !fit.ok()) return refuse_run(fit.error());
   const Result<Where> where = find_where(options);
   if (!where.ok()) return refuse_run(where.error());

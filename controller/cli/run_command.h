@@ -23,7 +23,8 @@ struct RunCommandOptions {
   env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;
-  std::optional<Shard> shard;  ///< of those runs; none: all
+  std::optional<std::string> seeds;  ///< in place of the plan's seed and `test_count`, until one is invalid
+  std::optional<Shard> shard;        ///< of those runs; none: all
   ParallelOptions parallel;
   double check_seconds = 120;
   MetricsOptions metrics;

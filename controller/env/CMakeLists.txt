@@ -1,5 +1,5 @@
 ordeal_library(env_core
-  HEADERS addresses.h application.h bad_access.h beside.h cluster.h doctor.h fault_support.h namespaces.h place.h lost_supervisor.h replica_end.h
+  HEADERS addresses.h application.h bad_access.h beside.h cluster.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h replica_end.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/observer.h driver/run_queue.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
@@ -54,4 +54,11 @@ ordeal_library(env_pipes
   DEPS ordeal::env_core
   PRIVATE_DEPS ordeal::clients ordeal::formats ordeal::os_json Boost::json)
 
-ordeal_library(env HEADERS places.h SOURCES places.cc DEPS ordeal::env_docker ordeal::env_k8s ordeal::env_pipes ordeal::env_ssh)
+ordeal_library(env_vm
+  HEADERS vm/cache.h vm/image.h vm/image_files.h vm/kernel.h vm/layout.h vm/packages.h vm/place.h vm/qemu.h vm/scripts.h
+  SOURCES vm/cache.cc vm/image.cc vm/image_files.cc vm/kernel.cc vm/packages.cc vm/place.cc vm/qemu.cc
+  DEPS ordeal::env_core
+  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 Boost::json)
+
+ordeal_library(env HEADERS places.h SOURCES places.cc
+  DEPS ordeal::env_docker ordeal::env_k8s ordeal::env_pipes ordeal::env_ssh ordeal::env_vm)

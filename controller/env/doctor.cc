@@ -129,7 +129,7 @@ void add_trials(std::vector<DoctorCheck>& checks) {
 void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck>& checks) {
   const std::string agent = programs + "/ordeal-agent";
   if (::access(agent.c_str(), X_OK) != 0) return;  // said by its own check
-  const auto output = os::run_command({agent, "--capabilities"});
+  const auto output = os::run_command({agent, "--capabilities", "--own-network"});
   auto capabilities = output.ok() ? parse_capabilities(output->text) : output.error();
   const auto faults = output.ok() ? parse_fault_support(output->text) : output.error();
   if (!capabilities.ok() || !faults.ok()) {
@@ -140,7 +140,6 @@ void add_agent_capabilities(const std::string& programs, std::vector<DoctorCheck
     return;
   }
   for (Capability& capability : *capabilities) {
-    if (capability.name == "netem") continue;  // The agent reports it, but no fault needs it.
     std::replace(capability.name.begin(), capability.name.end(), '_', ' ');
     checks.push_back(make_check(capability.name, Need::kOptional, capability.available, capability.detail,
                                 capability.install));

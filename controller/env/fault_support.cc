@@ -72,6 +72,31 @@ bool has_fault_that(const Plan& plan, Fits fits) {
   return plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, is_such);
 }
 
+Result<FaultSupport> ask_own_agent(const std::string& programs, bool is_guest) {
+  const std::string agent = programs + "/ordeal-agent";
+  if (::access(agent.c_str(), X_OK) != 0)
+    return Error{ErrorCode::kNotFound, fmt::format("cannot run {}: {}. Build the target ordeal-agent, or "
+                                                   "specify the directory that contains Ordeal's programs",
+                                                   agent, std::strerror(errno))};
+  std::vector<std::string> command = {agent, "--capabilities", "--own-network"};
+  if (is_guest) command.emplace_back("--guest");
+  const auto output = os::run_command(command);
+  if (!output.ok()) return output.error();
+  if (output->exit_code != 0)
+    return Error{ErrorCode::kInternal,
+                 fmt::format("{} --capabilities ended with {}: {}", agent, output->exit_code, output->text)};
+  auto support = parse_fault_support(output->text);
+  if (!support.ok()) return support;
+  // The agent cannot know that it will get a disk of its own.
+  if (is_guest || os::check_loop_disks().ok()) support->traced.erase("power");
+  const boost::json::value netem = os::part_at(os::read_json(output->text), "/capabilities/netem");
+  support->netem =
+      os::flag_at(netem, "/available")
+          ? Status()
+          : unsupported(fmt::format("it needs {}. Use --env vm", os::text_at(netem, "/install")));
+  return support;
+}
+
 }  // namespace
 
 std::map<std::string, FaultSupport::Kind> FaultSupport::kinds_for_users() const {
@@ -179,6 +204,8 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
         fmt::format("is {} {}, which cannot be done here, because Ordeal cannot follow file calls: {}",
                     fault->request.fault, fault->request.shape, file_calls.error().message)};
   }
+  if (plan.packets_by_tc && !netem.ok())
+    return PlanProblem{"faults.packets", fmt::format("is tc, but {}", netem.error().message)};
   if (const auto place = find_place_target(plan); place && !places.ok())
     return PlanProblem{place->first, fmt::format("is {}, but {}", place->second, places.error().message)};
   for (const auto& [path, request] : listed_faults(plan)) {
@@ -228,20 +255,11 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
 Result<FaultSupport> ask_agent_program(const std::string& programs) {
   // Without namespaces the agent can try nothing, and its answer would hide the reason.
   if (Status possible = try_private_namespaces(); !possible.ok()) return possible.error();
-  const std::string agent = programs + "/ordeal-agent";
-  if (::access(agent.c_str(), X_OK) != 0)
-    return Error{ErrorCode::kNotFound, fmt::format("cannot run {}: {}. Build the target ordeal-agent, or "
-                                                   "specify the directory that contains Ordeal's programs",
-                                                   agent, std::strerror(errno))};
-  const auto output = os::run_command({agent, "--capabilities"});
-  if (!output.ok()) return output.error();
-  if (output->exit_code != 0)
-    return Error{ErrorCode::kInternal,
-                 fmt::format("{} --capabilities ended with {}: {}", agent, output->exit_code, output->text)};
-  auto support = parse_fault_support(output->text);
-  // The agent cannot know that it will get a disk of its own.
-  if (support.ok() && os::check_loop_disks().ok()) support->traced.erase("power");
-  return support;
+  return ask_own_agent(programs, /*is_guest=*/false);
+}
+
+Result<FaultSupport> ask_agent_of_guest(const std::string& programs) {
+  return ask_own_agent(programs, /*is_guest=*/true);
 }
 
 Status refuse_services(const Plan& plan) {

@@ -28,6 +28,8 @@ struct FaultSupport {
   /// Whether the agents can listen to the nodes' file calls.
   Status file_calls = Error{ErrorCode::kUnsupported,
                             "it works only on nodes that Ordeal starts, with agents of this version"};
+  /// Whether the agents may and can use tc.
+  Status netem = Error{ErrorCode::kUnsupported, "it works only with --env local or --env vm"};
 
   std::vector<std::string> unseen = {};  ///< what only a run can show, as sentences for a dry run
 
@@ -55,6 +57,9 @@ struct FaultSupport {
 
 /// Asks the agent beside this program what it could do on this machine. Requires: no other thread.
 [[nodiscard]] Result<FaultSupport> ask_agent_program(const std::string& programs);
+
+/// The same for a guest, whose kernel has all that the agent needs.
+[[nodiscard]] Result<FaultSupport> ask_agent_of_guest(const std::string& programs);
 
 /// kInvalidArgument: the plan has a fault towards a Service.
 [[nodiscard]] Status refuse_services(const Plan& plan);

@@ -82,6 +82,7 @@ struct Place {
   bool uses_images = false;             ///< they run the system's image instead, if it has one
   bool runs_commands = false;           ///< a system's own faults can run commands beside a node
   bool keeps_output = false;            ///< it keeps what the nodes print, where no secret can be masked
+  bool is_guest = false;                ///< the whole run, with its controller, is in a virtual machine
   /// Makes what injects faults into a cluster that `start` returned.
   FaultInjectorFactory (*injector)(Cluster& cluster, NodeApi nodes) = agent_injector;
   /// Where the nodes are, to be shown before a run: {"namespace", "test"} and the like.

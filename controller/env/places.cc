@@ -11,6 +11,7 @@
 #include "controller/env/namespaces.h"
 #include "controller/env/pipes/pipes.h"
 #include "controller/env/ssh/place.h"
+#include "controller/env/vm/place.h"
 
 #include <fmt/format.h>
 
@@ -62,8 +63,8 @@ const Place* find_in(const std::vector<Place>& all, std::string_view name) {
 }  // namespace
 
 const std::vector<Place>& places() {
-  static const std::vector<Place> all = {local_place(), docker_place(), k8s::make_place(), ssh::make_place(),
-                                         pipes::make_place()};
+  static const std::vector<Place> all = {local_place(),     docker_place(),   k8s::make_place(),
+                                         ssh::make_place(), vm::make_place(), pipes::make_place()};
   return all;
 }
 

@@ -138,6 +138,7 @@ struct Plan {
   std::vector<FaultEvent> fault_events;
   std::uint32_t rounds_repeat = 1;                ///< how often the rounds of those events are played
   std::vector<FaultRequest> standing_faults;      ///< active from before the load until its end
+  bool packets_by_tc = false;                     ///< also where the kernel has NFQUEUE
   std::map<std::string, std::string> node_flags;  ///< name without dashes -> value, for ordeal-node
   std::vector<std::string> plants;
   SimPlan sim;

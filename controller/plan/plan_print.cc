@@ -151,7 +151,7 @@ std::string policy_part(const ClientPolicy& policy) {
 
 std::string faults_part(const Plan& plan) {
   if (!has_faults(plan)) return "faults: {}\n";
-  std::string out = "faults:\n";
+  std::string out = plan.packets_by_tc ? "faults:\n  packets: tc\n" : "faults:\n";
   if (!plan.standing_faults.empty()) out += "  standing:\n";
   for (const FaultRequest& request : plan.standing_faults)
     out += fmt::format("    - {{{}{}}}\n", fault_and_target(request), magnitudes(request));

@@ -284,7 +284,8 @@ void read_faults(const YamlNode& node, const std::string& path, Plan& plan) {
   read_map(node, path,
            {part_field("random", plan.random_faults, read_random),
             list_field("events", plan.fault_events, read_event), integer_field("repeat", plan.rounds_repeat),
-            list_field("standing", plan.standing_faults, read_standing)});
+            list_field("standing", plan.standing_faults, read_standing),
+            choice_field("packets", plan.packets_by_tc, "tc", "auto")});
 }
 
 void read_sim(const YamlNode& node, const std::string& path, SimPlan& sim) {

@@ -233,6 +233,11 @@ std::string identity(const ReportFacts& facts) {
         fmt::format(R"(<p class="repeat"><span>Run it again</span><code data-testid="repeat">{}</code></p>)",
                     escape_html(command_words(info.repeat)));
   }
+  if (!info.inspect.empty()) {
+    html += fmt::format(
+        R"(<p class="repeat"><span>Open a shell before it</span><code data-testid="inspect">{}</code></p>)",
+        escape_html(command_words(info.inspect)));
+  }
   return html;
 }
 

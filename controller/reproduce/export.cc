@@ -342,8 +342,10 @@ class Exporter {
     repeat.erase(std::ranges::find(repeat, "--plan"), repeat.end());
     repeat.insert(repeat.end(), {"--plan", report::file_names::kPlanGiven});
     if (is_attached) repeat.insert(repeat.end(), {"--attach", "TARGET"});
-    if (!is_attached && system_ && !system_->image.empty())
+    const bool was_in_guest = !std::exchange(run_.info.inspect, {}).empty();
+    if (was_in_guest || (!is_attached && system_ && !system_->image.empty()))
       repeat.insert(repeat.end(), {"--env", run_.info.environment});
+    if (was_in_guest) repeat.insert(repeat.end(), {"--seed", std::to_string(run_.info.seed)});
     run_.info.command = repeat;
     return {};
   }

@@ -102,6 +102,8 @@ struct RunInfo {
   std::vector<ComponentInfo> components = {};  ///< empty: the system is not an application
   std::vector<RoundSpan> rounds = {};          ///< those that began
   std::string system_folder = {};              ///< of which the run has a copy; empty: none, or not recorded
+  /// argv that replays the run until just before its violation. Empty: it has none, or cannot be replayed.
+  std::vector<std::string> inspect = {};
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.

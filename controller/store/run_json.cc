@@ -101,6 +101,7 @@ static void json_fields(JsonFields& json, RunInfo& info) {
   json.field_if_set("system_folder", info.system_folder);
   json.field_if_set("components", info.components);
   json.field_if_set("rounds", info.rounds);
+  json.field_if_set("inspect", info.inspect);
 }
 
 static void json_fields(JsonFields& json, OutcomeCounts& counts) {

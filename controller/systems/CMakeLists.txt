@@ -4,14 +4,14 @@ ordeal_library(systems
   HEADERS catalog.h credentials.h holder_process.h holders.h secrets.h system_under_test.h
           application/compose_file.h application/compose_keys.h application/kubernetes_objects.h application/read_application.h
           builtin/builtin_system.h builtin/ordeal_system.h
-          external/client_programs.h external/description.h external/external_system.h external/foreign.h external/prepare.h
+          external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h external/system_plan.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/node_stops.h external/node_task.h external/system_programs.h
           external/command_setup.h commands/command_settings.h external/system_components.h maelstrom/maelstrom_system.h
   SOURCES catalog.cc credentials.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
-          external/description.cc external/fault_keys.cc external/node_keys.cc external/search_keys.cc
+          external/description.cc external/fault_keys.cc external/guest_keys.cc external/node_keys.cc external/search_keys.cc
           external/workload_keys.cc external/words.cc
           external/client_programs.cc external/external_system.cc external/foreign.cc external/prepare.cc
           external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc external/system_plan.cc

@@ -7,6 +7,7 @@
 #include "controller/env/cluster.h"
 #include "controller/env/driver/contact.h"
 #include "controller/env/driver/fault_injector.h"
+#include "controller/env/guest_needs.h"
 #include "controller/plan/plan.h"
 #include "controller/run/run_loop.h"
 #include "controller/systems/external/client_programs.h"
@@ -109,6 +110,14 @@ class SystemUnderTest {
   [[nodiscard]] virtual bool has_peer_traffic() const { return false; }
   /// Of the programs on this machine. Empty: unknown, or the same as Ordeal's.
   [[nodiscard]] virtual std::string version(const Plan& /*plan*/) const { return {}; }
+
+  [[nodiscard]] virtual GuestNeeds guest_needs(const Plan& /*plan*/) const { return {}; }
+  /// Whether describe_nodes or connect uses the plan's seed.
+  [[nodiscard]] virtual bool starts_by_seed(const Plan& /*plan*/) const { return false; }
+  /// Makes the run's kSystemCopy, for a run that does not call describe_nodes in this process.
+  [[nodiscard]] virtual Status store_copy(const Plan& /*plan*/, const std::filesystem::path& /*run*/) const {
+    return {};
+  }
 
   [[nodiscard]] virtual SearchScope search_scope() const { return {}; }
 

@@ -3,7 +3,7 @@ ordeal_library(agent
   HEADERS agent.h api.h capabilities.h chain.h command.h confinement.h cpu_limiter.h family.h guardian.h http_server.h iptables.h json.h mechanism.h
           mechanisms.h metrics.h options.h packet_filter.h partitions.h peers.h probe_port.h probe_table.h probe_timing.h proc.h program_faults.h reconciler.h
           replica.h replica_faults.h routes.h service.h shim_record.h undo_file.h unsynced_writes.h wait.h
-          links/engine.h links/engine_process.h links/engine_wire.h links/lateness.h links/line.h links/links.h
+          links/engine.h links/engine_process.h links/engine_wire.h links/lateness.h links/line.h links/links.h links/netem.h
           links/packet.h links/packet_queue.h links/queue_rules.h links/weather.h
           remotes/look_up.h remotes/remote_chains.h remotes/remote_cuts.h remotes/remote_rules.h
           trace/tracee.h trace/tracer.h trace/tracer_process.h trace/vdso.h
@@ -16,7 +16,7 @@ ordeal_library(agent
   SOURCES agent.cc api.cc capabilities.cc chain.cc command.cc confinement.cc cpu_limiter.cc family.cc guardian.cc http_server.cc iptables.cc json.cc
           mechanisms.cc metrics.cc options.cc packet_filter.cc partitions.cc peers.cc probe_port.cc probe_table.cc probe_timing.cc proc.cc program_faults.cc
           reconciler.cc replica.cc replica_faults.cc routes.cc service.cc shim_record.cc undo_file.cc unsynced_writes.cc wait.cc
-          links/engine.cc links/engine_process.cc links/engine_wire.cc links/line.cc links/links.cc
+          links/engine.cc links/engine_process.cc links/engine_wire.cc links/line.cc links/links.cc links/netem.cc
           links/packet.cc links/packet_queue.cc links/queue_rules.cc links/weather.cc
           remotes/look_up.cc remotes/remote_chains.cc remotes/remote_cuts.cc remotes/remote_rules.cc
           trace/tracee.cc trace/tracer.cc trace/tracer_process.cc trace/vdso.cc

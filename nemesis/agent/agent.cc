@@ -116,7 +116,9 @@ class Running {
                   }
                   routes_.handle(request, reply);
                 }),
-        alone_max_(options.alone_max) {}
+        alone_max_(options.alone_max) {
+    if (uses_tc(options, capabilities)) probes_.time_from_sending();
+  }
 
   Status run(const Options& options) {
     if (Status opened = server_.listen(options.listen); !opened) return opened;
@@ -222,7 +224,8 @@ Status run_agent(const Options& options) {
   if (!lock) return lock.error();
   ::unlink(options.ready_file.c_str());  // Ignored: there is one only after an earlier agent
   const Capabilities capabilities =
-      !options.ssh_ports.empty()
+      options.is_guest ? guest_capabilities()
+      : !options.ssh_ports.empty()
           ? find_machine_capabilities()
           : find_capabilities(options.only_target ? TryWhere::kScratchOnly : TryWhere::kScratchOrPlace);
   Metrics metrics(member_name(options.node));

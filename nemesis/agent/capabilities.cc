@@ -247,6 +247,14 @@ Capabilities find_machine_capabilities() {
   return found;
 }
 
+Capabilities guest_capabilities() {
+  Capabilities known;
+  for (const std::string_view name :
+       {kIpv6, kFilterIpv4, kFilterIpv6, kKernelExpiry, kFileCallFilter, kPacketQueue, kNetem})
+    known.all.push_back({std::string(name), true, "the guest's kernel has it", ""});
+  return known;
+}
+
 void enter_user_namespace() {
   const uid_t user = geteuid();
   const gid_t group = getegid();

@@ -43,6 +43,8 @@ enum class TryWhere : std::uint8_t {
 /// The same for a machine that has a firewall of its own, which it reads and does not change. If iptables
 /// cannot serve there and nftables can, it calls use_nft_filter. Requires: no other thread exists yet.
 [[nodiscard]] Capabilities find_machine_capabilities();
+/// Those of a guest of `--env vm`. It tries nothing.
+[[nodiscard]] Capabilities guest_capabilities();
 /// For an ordinary user: makes this process root of a user namespace of its own, where trials are allowed.
 /// Requires: no thread exists yet. Ignores failure: the trials will tell.
 void enter_user_namespace();
@@ -57,6 +59,7 @@ inline constexpr std::string_view kFilterIpv6 = "packet_filter_ipv6";
 inline constexpr std::string_view kKernelExpiry = "kernel_expiry";
 inline constexpr std::string_view kFileCallFilter = "file_calls";
 inline constexpr std::string_view kPacketQueue = "nfqueue";
+inline constexpr std::string_view kNetem = "netem";
 
 [[nodiscard]] inline std::string_view filter_name(Family family) {
   return family == Family::kIpv4 ? kFilterIpv4 : kFilterIpv6;

@@ -33,10 +33,13 @@ int fail(const Error& error) {
 int print_capabilities(const Options& options) {
   if (geteuid() != 0) enter_user_namespace();
   const TryWhere where = options.in_place ? TryWhere::kScratchOrPlace : TryWhere::kScratchOnly;
-  const Capabilities capabilities =
-      options.whole_machine ? find_machine_capabilities() : find_capabilities(where);
+  const Capabilities capabilities = options.is_guest        ? guest_capabilities()
+                                    : options.whole_machine ? find_machine_capabilities()
+                                                            : find_capabilities(where);
   Metrics metrics("");
-  fmt::print("{}\n", capabilities_body(capabilities, make_mechanisms({}, capabilities, metrics)));
+  Options nobody;
+  nobody.own_network = options.own_network;
+  fmt::print("{}\n", capabilities_body(capabilities, make_mechanisms(nobody, capabilities, metrics)));
   return 0;
 }
 

@@ -2,6 +2,7 @@
 
 #include "nemesis/agent/damage.h"
 #include "nemesis/agent/links/links.h"
+#include "nemesis/agent/links/netem.h"
 #include "nemesis/agent/memory_limit.h"
 #include "nemesis/agent/messages/message_faults.h"
 #include "nemesis/agent/partitions.h"
@@ -90,18 +91,22 @@ std::unique_ptr<Mechanism> make_links(const Options& options, const Capabilities
     possible = Error{ErrorCode::kUnsupported,
                      fmt::format("no packet queue: {}{}", queue.detail,
                                  queue.install.empty() ? "" : "; needed: " + queue.install)};
-  return std::make_unique<Links>(
+  auto engine = std::make_unique<Links>(
       options.peers, options.node,
       queue.available ? needed_families(options, capabilities) : std::vector<Family>(), std::move(possible),
       options.probe_port,
       RemoteChains({"mangle", {{"ORDEAL_REMOTE_LINKS", "INPUT"}}},
                    queue.available ? filtered_families(capabilities) : std::vector<Family>(),
                    remote_rule_settings(options, capabilities)));
+  if (!uses_tc(options, capabilities)) return engine;
+  return std::make_unique<NetemLinks>(std::move(engine), options.peers, options.probe_port);
 }
 
 std::unique_ptr<Mechanism> make_message_faults(const Options& options, const Capabilities& capabilities,
                                                const Mechanism& links) {
   Status possible = links.kinds().front().possible;
+  if (possible && !capabilities.has(kPacketQueue))
+    possible = Error{ErrorCode::kUnsupported, "no packet queue: " + capabilities.at(kPacketQueue).detail};
   if (possible && capabilities.uses_nft)
     possible =
         Error{ErrorCode::kUnsupported, "it needs iptables, and Ordeal has to use nftables on this machine"};
@@ -184,6 +189,11 @@ boost::json::object to_json(const FaultKind& kind) {
 }
 
 }  // namespace
+
+bool uses_tc(const Options& options, const Capabilities& capabilities) {
+  return options.own_network && capabilities.has(kNetem) &&
+         (options.prefers_tc || !capabilities.has(kPacketQueue));
+}
 
 std::shared_ptr<FileCallListener> make_listener(const Options& options) {
   return std::make_shared<FileCallListener>(kernel_name(options.data), kernel_name(options.shim_record));

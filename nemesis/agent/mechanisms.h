@@ -30,4 +30,7 @@ namespace ordeal::agent {
 [[nodiscard]] std::string capabilities_body(const Capabilities& capabilities, const Mechanisms& mechanisms,
                                             const Options& options = {});
 
+/// Whether packet faults are injected by tc, where it can.
+[[nodiscard]] bool uses_tc(const Options& options, const Capabilities& capabilities);
+
 }  // namespace ordeal::agent

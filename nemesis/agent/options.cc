@@ -60,6 +60,13 @@ void add_network_options(CLI::App& app, Options& options) {
   app.add_flag("--unnamed", options.is_unnamed,
                "Learn from the controller which of the peers this node is, and what it may connect to.")
       ->needs(confines);
+  auto* own = app.add_flag("--own-network", options.own_network,
+                           "Use tc for packet faults if the kernel lacks NFQUEUE. The network namespace must "
+                           "end with the run, because the queues of tc outlive an agent.");
+  app.add_flag("--prefer-tc", options.prefers_tc, "Use tc for every packet fault that it can inject.")
+      ->needs(own);
+  app.add_flag("--guest", options.is_guest, "Assume the kernel of --env vm, without trying its capabilities.")
+      ->envname("ORDEAL_GUEST");
   app.add_option("--probe-port", options.probe_port,
                  "Use this UDP port for probes. It must be the same on every node.")
       ->check(CLI::Range(1, 65535))

@@ -1,5 +1,6 @@
 #include "nemesis/agent/probe_port.h"
 
+#include "common/codec.h"
 #include "nemesis/agent/wait.h"
 #include "os/clocks.h"
 
@@ -34,6 +35,7 @@ std::size_t packet_size(Family family, std::size_t datagram) {
 }
 // A request that is lost on its way would look like a cut in the other direction.
 constexpr int kRequestsSent = 3;
+constexpr std::uint32_t kTimeBytes = 8;
 
 /// How long ago the datagram that was last read from the socket reached the network interface. Packet faults
 /// hold a packet between that moment and the socket, so this is their delay alone. It includes neither the
@@ -86,6 +88,7 @@ class ProbePort::Impl {
         table_(peers_, self) {}
 
   Status open();
+  void time_from_sending() { times_from_sending_ = true; }
   Status set_peers(Peers peers, NodeId self);
   [[nodiscard]] const Peers& peers() const { return peers_; }
   Arrivals emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding);
@@ -110,6 +113,7 @@ class ProbePort::Impl {
   std::list<Receiver> closed_;  ///< of earlier addresses; a handler may still refer to one
   std::list<std::shared_ptr<Waiter>> waiters_;
   std::random_device nonces_;
+  bool times_from_sending_ = false;  ///< then the last bytes of the padding are that time
 };
 
 Status ProbePort::Impl::open() {
@@ -190,8 +194,12 @@ void ProbePort::Impl::take(Receiver& receiver, std::size_t size) {
     return;
   }
   metrics_.count_probe_received(receiver.family);
-  table_.record(datagram->nonce, peer->first, receiver.family, datagram->number,
-                time_since_arrival(receiver.socket.native_handle()), os::monotonic_now(),
+  const Duration late =
+      times_from_sending_ && datagram->padding >= kTimeBytes
+          ? os::monotonic_now() -
+                MonotonicTime(Decoder({&receiver.buffer.at(size - kTimeBytes), kTimeBytes}).i64())
+          : time_since_arrival(receiver.socket.native_handle());
+  table_.record(datagram->nonce, peer->first, receiver.family, datagram->number, late, os::monotonic_now(),
                 packet_size(receiver.family, size));
   const auto waiters = waiters_;  // finish() takes from the list
   for (const auto& waiter : waiters) {
@@ -207,10 +215,17 @@ std::uint64_t ProbePort::Impl::send(Family family, NodeId peer, const ProbeDatag
   const udp::endpoint to(boost::asio::ip::make_address(peers_.at(peer).of(family).front()), port_);
   std::uint64_t sent = 0;
   ProbeDatagram numbered = datagram;
+  if (times_from_sending_) numbered.padding = std::max(numbered.padding, kTimeBytes);
   for (std::uint32_t i = 0; i < count; ++i) {
     if (datagram.type == ProbeType::kProbe) numbered.number = i;
+    Bytes bytes = encode(numbered);
+    if (times_from_sending_) {
+      Encoder time;
+      time.i64(os::monotonic_now().ns());
+      bytes.replace(bytes.size() - kTimeBytes, kTimeBytes, time.data());
+    }
     error_code error;
-    receiver->socket.send_to(boost::asio::buffer(encode(numbered)), to, 0, error);
+    receiver->socket.send_to(boost::asio::buffer(bytes), to, 0, error);
     if (error) continue;  // no route, or no neighbour: the count says so
     ++sent;
     metrics_.count_probe_sent(family);
@@ -271,6 +286,10 @@ ProbePort::ProbePort(boost::asio::io_context& io, Peers peers, NodeId self, std:
                      Metrics& metrics)
     : impl_(std::make_unique<Impl>(io, std::move(peers), self, port, metrics)) {}
 ProbePort::~ProbePort() = default;
+
+void ProbePort::time_from_sending() {
+  impl_->time_from_sending();
+}
 
 Status ProbePort::open() {
   return impl_->open();

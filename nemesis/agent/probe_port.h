@@ -32,6 +32,9 @@ class ProbePort {
   ProbePort& operator=(const ProbePort&) = delete;
   ~ProbePort();
 
+  /// Counts a datagram's delay from its sending, because tc erases the kernel's time of its arrival.
+  /// Requires: all agents do so, and share one clock.
+  void time_from_sending();
   /// Binds one socket for each family in which this node has an address, and starts to receive.
   [[nodiscard]] Status open();
   /// The same members with other addresses. Binds anew when this node's have changed.

@@ -183,21 +183,24 @@ Result<std::vector<std::string>> libraries_in(std::string_view ldd_output) {
   return found;
 }
 
+Result<Packed> pack_with_controller(const ImageContent& content) {
+  Result<Packed> packed = pack_programs(content);
+  if (!packed.ok()) return packed;
+  const Status done = pack(*packed, fmt::format("{}/ordeal", kProgramFolder), content.programs + "/ordeal");
+  return done.ok() ? packed : done.error();
+}
+
 Result<std::string> pack_root(const ImageContent& content) {
-  Packed packed;
-  Status done = pack_ours(packed, content.programs);
-  if (done.ok()) done = pack(packed, fmt::format("{}/ordeal", kProgramFolder), content.programs + "/ordeal");
-  if (done.ok()) done = pack_packet_filter(packed);
-  if (done.ok()) done = pack_others(packed, content.others);
-  if (!done.ok()) return done.error();
+  Result<Packed> packed = pack_with_controller(content);
+  if (!packed.ok()) return packed.error();
   for (const char* shipped : {"../share/ordeal/plans", "../share/ordeal/systems"}) {
     std::error_code absent;
     for (const auto& entry : fs::recursive_directory_iterator(fs::path(content.programs) / shipped, absent)) {
       const fs::path there = kProgramFolder + entry.path().string().substr(content.programs.size());
-      if (entry.is_regular_file()) packed.files.emplace(there.lexically_normal(), entry.path());
+      if (entry.is_regular_file()) packed->files.emplace(there.lexically_normal(), entry.path());
     }
   }
-  return make_archive(packed, users_of(content.user));
+  return make_archive(*packed, users_of(content.user));
 }
 
 }  // namespace ordeal::env::docker

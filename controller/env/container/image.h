@@ -29,6 +29,8 @@ struct Packed {
 
 /// The files of an image with this content. kNotFound: a program is not on this machine.
 [[nodiscard]] Result<Packed> pack_programs(const ImageContent& content);
+/// The same, and `ordeal`.
+[[nodiscard]] Result<Packed> pack_with_controller(const ImageContent& content);
 /// The text of /etc/passwd: root, and this user.
 [[nodiscard]] std::string users_of(const std::string& user);
 /// Another text as soon as any of the files is another one.

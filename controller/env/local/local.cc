@@ -105,6 +105,7 @@ LocalCluster::LocalCluster(ClusterOptions options) : options_(std::move(options)
   if (options_.nodes + options_.clients > kNodesMax) options_.clients = 0;
   if (options_.programs.empty()) options_.programs = os::program_folder();
   if (options_.preloads) shim_ = shim::find_library(options_.programs);
+  packets_by_tc_ = options_.plan != nullptr && options_.plan->packets_by_tc;
   memory_kills_ = count_memory_kills();
 }
 
@@ -279,6 +280,8 @@ Status LocalCluster::start_agent(Member& member) {
   agent.command =
       agent_command(site, {options_.programs + "/ordeal-agent", options_.data_directory + "/token", state,
                            shim_.empty() ? "" : shim_record(member.site)});
+  agent.command.emplace_back("--own-network");
+  if (packets_by_tc_) agent.command.emplace_back("--prefer-tc");
   if (member.disk) {
     const os::LoopDisk& disk = member.disk->disk;
     agent.command.insert(agent.command.end(), {"--disk-image", disk.image, "--disk-device", disk.device});

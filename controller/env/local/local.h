@@ -77,6 +77,7 @@ class LocalCluster : public Cluster {
   std::vector<Member> members_;
   std::vector<std::string> logs_;
   std::vector<std::string> notes_;
+  bool packets_by_tc_ = false;
   bool stopped_ = false;
   std::uint64_t memory_kills_ = 0;  ///< count_memory_kills at the start
 };

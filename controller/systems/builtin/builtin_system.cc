@@ -45,6 +45,9 @@ std::optional<std::uint64_t> seed_of_nodes(const Plan& plan) {
 class BuiltinSystem final : public SystemUnderTest {
  public:
   [[nodiscard]] std::string name(const Plan& plan) const override { return plan.protocol; }
+  [[nodiscard]] bool starts_by_seed(const Plan& plan) const override {
+    return seed_of_nodes(plan).has_value();
+  }
 
   [[nodiscard]] Status describe_nodes(const Plan& plan, const RunFolders& folders,
                                       ClusterOptions& options) const override {

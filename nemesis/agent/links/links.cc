@@ -36,7 +36,8 @@ bool is_renewal(const std::vector<WantedFault>& before, const std::vector<Wanted
       [](const WantedFault& a, const WantedFault& b) { return a.id == b.id && a.body == b.body; });
 }
 
-/// What read() has put there.
+}  // namespace
+
 Weather weather_of(const WantedFault& fault) {
   boost::json::object members = fault.body.members;
   for (const char* member : {"from", "addresses", "clients"}) members.erase(member);
@@ -46,8 +47,6 @@ Weather weather_of(const WantedFault& fault) {
   ORDEAL_CHECK(weather.ok());
   return *weather;
 }
-
-}  // namespace
 
 Links::Links(Peers peers, NodeId self, std::vector<Family> families, Status possible,
              std::uint16_t probe_port, RemoteChains remotes)

@@ -15,6 +15,9 @@
 
 namespace ordeal::agent {
 
+/// What Links::read has put into the fault.
+[[nodiscard]] Weather weather_of(const WantedFault& fault);
+
 class Links : public Mechanism {
  public:
   /// `possible`: why this machine cannot, if it cannot.

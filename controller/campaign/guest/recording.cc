@@ -1,0 +1,94 @@
+#include "controller/campaign/guest/recording.h"
+
+#include "common/text_parts.h"
+#include "controller/env/vm/cache.h"
+#include "controller/store/document.h"
+#include "os/files.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::campaign {
+
+static void json_fields(JsonFields& json, Recording& recording) {
+  json.field("protocol", recording.protocol);
+  json.field("qemu", recording.qemu);
+  json.field("image", recording.image);
+  json.field("image_key", recording.image_key);
+  json.field("image_parts", recording.image_parts);
+  for (const auto& [name, set] :
+       {std::pair{"words", &recording.needs.words}, {"packages", &recording.needs.packages}}) {
+    if (const auto list = json.converted(name, std::vector<std::string>(set->begin(), set->end())))
+      *set = {list->begin(), list->end()};
+  }
+  json.field("paths", recording.needs.paths);
+  json.field("user", recording.needs.user);
+  json.field("memory_mib", recording.needs.memory_mib);
+  json.field("system_files", recording.system_files);
+  json.field("plan", recording.plan);
+  json.field("check_limit", recording.check_limit);
+  if (const auto seed = json.converted("seed", std::to_string(recording.seed)))
+    recording.seed = to_number<std::uint64_t>(*seed).value_or(0);
+  json.field("interrupted_at", recording.interrupted_at);
+  json.field("ended_at", recording.ended_at);
+}
+
+namespace {
+
+constexpr std::string_view kFolderMark = "folder";
+constexpr std::string_view kLinkMark = "link to ";
+constexpr std::string_view kExecutableMark = "executable ";
+
+}  // namespace
+
+Status write_recording(const std::filesystem::path& run, const Recording& recording) {
+  return os::replace_file(run / kRecordingFile, report::print_document(JsonFields::write(recording)));
+}
+
+Result<Recording> read_recording(const std::filesystem::path& run) {
+  const Result<std::string> text = os::read_file(run / kRecordingFile);
+  return text.ok() ? report::parse_document_as<Recording>(*text, kRecordingFile) : text.error();
+}
+
+std::map<std::string, std::string> list_system_files(const std::filesystem::path& folder) {
+  namespace fs = std::filesystem;
+  std::map<std::string, std::string> files;
+  std::error_code error;  // Ignored: the built-in nodes have no folder.
+  for (fs::recursive_directory_iterator at(folder, error), end; at != end; at.increment(error)) {
+    const std::string path = at->path().lexically_relative(folder);
+    // It comes and goes with runs on this machine.
+    if (at->path().filename() == "__pycache__") {
+      at.disable_recursion_pending();
+    } else if (at->is_symlink(error)) {
+      files[path] = std::string(kLinkMark) + fs::read_symlink(at->path(), error).string();
+    } else if (at->is_directory(error)) {
+      files[path] = kFolderMark;
+    } else if (const Result<std::string> hash =
+                   at->is_regular_file(error) ? env::vm::hash_file(at->path()) : Error();
+               hash.ok()) {
+      const bool is_executable = (at->status(error).permissions() & fs::perms::owner_exec) != fs::perms::none;
+      files[path] = std::string(is_executable ? kExecutableMark : "") + *hash;
+    }
+  }
+  return files;
+}
+
+Result<std::deque<Mail>> set_up_mail(const Recording& recording, const std::filesystem::path& system) {
+  std::deque<Mail> mail;
+  for (const auto& [path, mark] : recording.system_files) {
+    const std::string name = fmt::format("{}/{}", kGuestSystem, path);
+    if (mark == kFolderMark) {
+      mail.push_back({Mail::Kind::kFolder, 0, name});
+    } else if (mark.starts_with(kLinkMark)) {
+      mail.push_back({Mail::Kind::kLink, 0, name, mark.substr(kLinkMark.size())});
+    } else {
+      const Result<std::string> content = os::read_file(system / path, os::kNoSizeLimit);
+      if (!content.ok()) return content.error();
+      post_file(name, 0, *content, mail);
+      if (mark.starts_with(kExecutableMark)) mail.push_back({Mail::Kind::kExecutable, 0, name});
+    }
+  }
+  mail.push_back({Mail::Kind::kSetUp, recording.check_limit.ms(), "", recording.plan});
+  return mail;
+}
+
+}  // namespace ordeal::campaign

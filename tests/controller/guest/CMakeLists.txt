@@ -1,0 +1,10 @@
+if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
+  add_executable(guest_racy_store racy_store.cc)
+  target_link_libraries(guest_racy_store PRIVATE Threads::Threads)
+  add_dependencies(tests_integration guest_racy_store)
+  add_test(NAME guest_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/guest_test.py Short)
+  add_test(NAME guest_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/guest_test.py Exact Refusals Endings Shells Faults)
+  set_tests_properties(guest_test guest_long_test PROPERTIES LABELS integration TIMEOUT 900 ENVIRONMENT
+    "ORDEAL=$<TARGET_FILE:ordeal>;RACY_STORE=$<TARGET_FILE:guest_racy_store>;KERNELS=${PROJECT_SOURCE_DIR}/build/kernels")
+  set_tests_properties(guest_long_test PROPERTIES LABELS long TIMEOUT 7200)
+endif()
