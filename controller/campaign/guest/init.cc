@@ -192,7 +192,7 @@ class Init {
   /// An error of one nanosecond in one sleep shows.
   Status test_clock() {
     std::uint64_t hash = 0;
-    for (int i = 0; i < 3000; ++i) {
+    for (int i = 0; i < 6000; ++i) {
       nap(microseconds(20 + i % 97));
       hash = hash * 31 + static_cast<std::uint64_t>(os::monotonic_now().ns());
     }

@@ -114,6 +114,8 @@ Status Qemu::run(const QemuOptions& options, const Gate& gate, const std::functi
   Qemu qemu(options, gives_up);
   Status status = qemu.start();
   if (status.ok()) status = qemu.ask("qmp_capabilities");
+  // On a busy machine a drift is so rare that the test of the clock can miss it.
+  if (status.ok()) status = qemu.ask("query-replay");
   if (status.ok() && !options.restore.empty()) {
     status = qemu.ask("migrate-set-capabilities",
                       R"({"capabilities": [{"capability": "events", "state": true}]})");
@@ -206,6 +208,10 @@ Result<std::string> Qemu::read_monitor() {
   const boost::json::value message = os::read_json(line);
   if (const std::string error = os::text_at(message, "/error/desc"); !error.empty())
     return Error{ErrorCode::kUnsupported, fmt::format("QEMU refused a command: {}. Use QEMU 7.2", error)};
+  if (os::text_at(message, "/return/mode") == "none")
+    return Error{ErrorCode::kUnsupported,
+                 "the self-test failed: QEMU does not record, so its clock would drift. Use Debian 12's "
+                 "QEMU, without a wrapper"};
   const std::string event = os::text_at(message, "/event");
   return event == "MIGRATION" ? os::text_at(message, "/data/status") : event.empty() ? "return" : event;
 }

@@ -31,7 +31,8 @@ TEST(Doctor, SaysForEveryFailureWhatToDo) {
   EXPECT_TRUE(std::filesystem::is_empty(directory.path()));
   for (const char* name : {"private namespaces", "ip", "bridge", "veth", "disk space", "disk speed", "cores"})
     EXPECT_NE(find(checks, name), nullptr) << name;
-  EXPECT_EQ(find(checks, "netem"), nullptr) << "no fault needs it";
+  ASSERT_NE(find(checks, "netem"), nullptr);
+  EXPECT_EQ(find(checks, "netem")->need, Need::kOptional) << "packet faults need it only without NFQUEUE";
 }
 
 TEST(Doctor, MissesProgramsThatAreNotThere) {

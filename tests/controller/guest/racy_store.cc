@@ -29,7 +29,7 @@ void add(const Element& element) {
   const auto lock = is_locked ? std::unique_lock(places) : std::unique_lock<std::mutex>();
   const std::size_t place = taken;
   volatile unsigned checksum = 0;
-  for (unsigned i = 0; i < 2000; ++i) checksum = checksum * 31 + i;
+  for (unsigned i = 0; i < 20'000; ++i) checksum = checksum * 31 + i;
   const std::lock_guard whole(contents);
   elements.at(place) = element;
   taken = place + 1;

@@ -8,6 +8,6 @@ node: {processes: {store: ["{{server}}", "{{locked}}"]}}
 client: [python3, -S, client.py]
 workloads: [set]
 plan:
-  time_limit: 2s
-  load: {concurrency: 4, rate: 200}
+  time_limit: 1s
+  load: {concurrency: 4, rate: 400}
   faults: {}
