@@ -137,7 +137,7 @@ int search_command(SearchFlags flags) {
     if (std::ranges::count(flags.without, search::to_text(method)) > 0) options.without.insert(method);
   }
   if (options.without.size() == 4)
-    return refuse(invalid_argument("--without names every method. Leave one out"));
+    return refuse(invalid_argument("--without names every method. Remove one of these flags"));
   if (flags.parallel.pods > 0) return search_in_pods(flags, *setting);
   if (Status reached = place->check_reach ? place->check_reach() : Status(); !reached.ok())
     return refuse(reached.error());

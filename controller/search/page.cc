@@ -33,9 +33,9 @@ std::string route_html(const Planner& planner, const Folder& folder, const Route
                        const std::string& command) {
   const Failure& example = route.shrunk.example;
   std::string html = fmt::format(
-      R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it in {} of the workload {}, as: {}.{}</p><pre>{}</pre>)",
+      R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it {} in the workload {}, as: {}.{}</p><pre>{}</pre>)",
       escape_html(route.sentence()), escape_html(example.symptom->says), route.repeat_text(),
-      plural(route.failures, "run"), escape_html(route.cause.workload),
+      plural(route.failures, "time"), escape_html(route.cause.workload),
       escape_html(fmt::format("{}", fmt::join(route.symptoms, "; "))),
       route.known ? " system.yaml lists it as known." : "", escape_html(command));
   std::string lines;
@@ -55,11 +55,13 @@ std::string route_html(const Planner& planner, const Folder& folder, const Route
                                         .point.name()));
   }
   const std::string links = run_links(folder, *example.record);
-  return html +
-         fmt::format(
-             R"(<p>{}</p><p class="caption">Its name for <code>search.known</code> is <code>{}</code>.</p>)",
-             links.empty() ? "Its run was not kept." : "One such run: " + links + ".",
-             escape_html(route.cause.name()));
+  html += fmt::format(R"(<p>{}</p><p class="caption">To accept it, add to <code>search.known</code>:)",
+                      links.empty() ? "Its run was not kept." : "One such run: " + links + ".");
+  for (Cause cause = route.cause; const std::string& symptom : route.symptoms) {
+    cause.symptom = symptom;
+    html += fmt::format("<br><code>- {}</code>", escape_html(quoted_yaml(cause.name())));
+  }
+  return html + "</p>";
 }
 
 std::string problem_html(const Planner& planner, const Folder& folder, std::size_t number,

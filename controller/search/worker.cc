@@ -265,7 +265,8 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
   } else {
     record.says = result.error().message;
   }
-  if (job.tries_long_values() && record.verdict != report::RunVerdict::kValid) {
+  const bool crashed = std::ranges::count(record.symptoms, Symptom::Kind::kCrash, &Symptom::kind) > 0;
+  if (job.tries_long_values() && record.verdict != report::RunVerdict::kValid && !crashed) {
     // Most likely a column or the client holds only numbers, which is no bug.
     record.verdict = report::RunVerdict::kUnknown;
     record.symptoms.clear();
