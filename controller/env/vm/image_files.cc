@@ -209,8 +209,11 @@ class Chooser {
       } else {
         continue;
       }
-      add(file, owners.contains(real_path(file)));
-      if (is_name && file != usual) chosen_.links["/opt/ordeal/path/" + word] = file;
+      const bool is_packaged = owners.contains(real_path(file));
+      // The image must not depend on which link in PATH has led to the program.
+      const fs::path program = add(is_name ? real_path(file) : file, is_packaged);
+      if (is_name && program != real_path(usual)) chosen_.links["/opt/ordeal/path/" + word] = program;
+      if (is_name && program == real_path(usual)) add(usual);
     }
     return more;
   }

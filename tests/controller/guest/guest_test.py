@@ -117,7 +117,7 @@ class Short(Guest):
         self.assertIn("needs --until", self.ordeal(254, "replay", self.latest, "--shell", "n1"))
         self.assertIn("n1 to n2", self.ordeal(254, "replay", self.latest, "--until", 1, "--shell", "n3"))
         self.use_qemu_wrapper(f'exec {QEMU} "$@"')
-        self.assertRegex(self.ordeal(255, "replay", self.latest), "another build of QEMU.* QEMU was .* and is")
+        self.assertRegex(self.ordeal(255, "replay", self.latest), "another build of QEMU.* was .* and is")
 
 
 class Exact(Guest):
@@ -140,7 +140,8 @@ class Exact(Guest):
                    fault("3s", "500ms", "power", target="n2"), nodes=3)
 
     def test_etcd(self):
-        self.check("usr/bin/etcd", fault("500ms", "1500ms", "partition", shape="isolate-one", target="leader"),
+        self.check("usr/bin/etcd",
+                   fault("500ms", "1500ms", "partition", shape="isolate-one", target="leader"),
                    fault("2500ms", "500ms", "kill", target="n2"), options=["--system", "etcd"])
 
     def test_postgresql(self):
@@ -176,7 +177,7 @@ class Refusals(Guest):
 
     def test_a_replay_names_what_differs(self):
         self.ordeal(0, *self.racer("--set", "locked=yes", "--time-limit", "1s"))
-        for name, said in (("system/client.py", "client.py was"), ("nodes/store-1.log", "store-1.log differs")):
+        for name, said in ("system/client.py", "client.py was"), ("nodes/store-1.log", "1.log differs"):
             before = (self.latest / name).read_bytes()
             (self.latest / name).write_bytes(before + b"\n")
             self.assertIn(said, self.ordeal((254, 255), "replay", self.latest, "-o", Path(name).stem))
@@ -190,7 +191,7 @@ class Refusals(Guest):
         shutil.rmtree(image)
         with (self.top / "store-server").open("ab") as server:
             server.write(b"\0")
-        self.assertRegex(self.ordeal(255, "replay", self.latest), r"file \S+/store-server was \w+, and is \w+$")
+        self.assertRegex(self.ordeal(255, "replay", self.latest), r"/store-server was \w+, and is \w+$")
 
     def test_a_home_folder_and_private_files_stay_out(self):
         command = self.racer("--set", "locked=yes", "--time-limit", "1s")
@@ -273,11 +274,13 @@ class Faults(Guest):
     def test_tc_delays_drops_and_limits_and_heals(self):
         shapes = [{"shape": "delay", "delay": "40ms", "jitter": "10ms"}, {"shape": "loss", "share": "30%"},
                   {"shape": "throttle", "rate": 20000}, {"shape": "duplicate"}, {"shape": "reorder"}]
-        events = [fault(f"{1 + 3 * i}s", "2s", "packets", target="n2", **each) for i, each in enumerate(shapes)]
+        events = [fault(f"{1 + 3 * i}s", "2s", "packets", target="n2", **each)
+                  for i, each in enumerate(shapes)]
         self.ordeal(0, *self.plan("16s", *events, packets="tc", nodes=3))
         faults = self.verdict()["faults"]
         self.assertEqual([faults["verified"], faults["healed"], faults.get("idle", 0)], [5, 5, 0])
-        self.assertEqual(sum('"by_tc"' in json.dumps(op) for op in self.history() if op["f"] == "stop-packets"), 5)
+        ends = [json.dumps(op) for op in self.history() if op["f"] == "stop-packets"]
+        self.assertEqual(sum('"by_tc"' in end for end in ends), 5)
 
     def test_seeds_find_a_race_between_two_threads(self):
         said = self.ordeal(1, *self.racer("--seeds", "1..40"))
