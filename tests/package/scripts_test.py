@@ -44,7 +44,7 @@ class Checkout(unittest.TestCase):
                      "tests/support/skipped.awk"]:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / name, self.root / name)
-        for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/renice",
+        for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/apt-cache", "tools/renice",
                      "build/dev/bin/ordeal", "bench/run",
                      "tests/style", "tests/style_test.py", "tests/package/use_archive",
                      "tests/docker/engine", "tests/k8s/campaigns",
