@@ -129,7 +129,7 @@ Result<int> play_replay(const campaign::Replay& replay, std::optional<campaign::
       return Status();
     };
   }
-  const Result<int> code = replay.play(output, std::move(stop), printer);
+  Result<int> code = replay.play(output, std::move(stop), printer);
   if (!code.ok() || !is_whole) return code;
   print_run_result(replay.run());
   print_line("replayed: the history, the logs and the verdict are the same, byte for byte");

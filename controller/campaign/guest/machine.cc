@@ -106,12 +106,12 @@ class Machine {
     const Result<std::deque<Mail>> mail = set_up_mail(recording_, play_.system);
     if (!mail.ok()) return mail.error();
     std::string key = boot_key_;
-    for (std::deque<Mail> rest = *mail; !rest.empty();) key = vm::short_hash(key + take_mail(rest));
+    for (std::deque<Mail> rest = *mail; !rest.empty();) key = vm::short_hash(key.append(take_mail(rest)));
     return vm::find_or_make_entry(kStartedGuests, key, [&](const fs::path& folder) -> Status {
       const Result<vm::CacheEntry> booted = boot();
       if (!booted.ok()) return booted.error();
       observer_.note(NoteKind::kSetup, "starting the cluster in the guest");
-      const Status ran = run(booted->folder, folder, *mail);
+      Status ran = run(booted->folder, folder, *mail);
       if (!ran.ok() || !ending_) return ran;
       Error error = failure();
       if (!recording_.system_files.empty())

@@ -89,7 +89,7 @@ Result<CacheEntry> find_or_make_entry(CacheKind kind, const std::string& key,
                                       const std::function<Status(const fs::path&)>& fill) {
   if (std::optional<CacheEntry> entry = find_entry(kind, key)) return *entry;
   const Result<CacheEntry> draft = make_draft(kind);
-  if (!draft.ok()) return draft;
+  if (!draft.ok()) return draft.error();
   const Status filled = fill(draft->folder);
   const fs::path folder = cache_folder() / fmt::format("{}-{}", kind.name, key);
   std::error_code ignored;  // Ignored: another run has made the same entry meanwhile.

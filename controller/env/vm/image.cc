@@ -46,7 +46,7 @@ Result<std::string> make_initrd(const Kernel& kernel) {
   const Result<std::string> order =
       run_tool({"modprobe", "--config", "/dev/null", "--dirname", kernel.root.folder, "--set-version",
                 kernel.version, "--show-depends", "--all", "nd_e820", "nd_pmem", "erofs", "overlay"});
-  if (!order.ok()) return order;
+  if (!order.ok()) return order.error();
   Texts files{{"/bin/busybox", busybox}};
   const Result<std::string> linked = run_tool({"ldd", busybox});  // It fails for a static one.
   if (const auto libraries = docker::libraries_in(linked.ok() ? *linked : ""); libraries.ok())
@@ -67,7 +67,7 @@ Result<std::string> make_initrd(const Kernel& kernel) {
   };
   for (const auto& [path, file] : files) {
     const Result<std::string> content = os::read_file(file);
-    if (!content.ok()) return content;
+    if (!content.ok()) return content.error();
     for (std::size_t slash = 0; (slash = path.find('/', slash + 1)) != std::string::npos;)
       add(path.substr(0, slash), S_IFDIR | 0755, "");
     add(path, S_IFREG | 0755, *content);
