@@ -246,6 +246,7 @@ class Campaign {
     round_logs_ = RoundLogs(folders_.logs(), info_.node_names);
     if (system_kind(plan).has_folder) assertions_.emplace(folders_.logs(), secrets_).follow(Duration());
     const MonotonicTime start = os::monotonic_now();
+    if (options_.before_events) options_.before_events(Duration());
     RunLoop loop(plan, plan.seed.value_or(options_.seed()), *std::move(workload), connection->make_client,
                  start, *hosting);
     recorder_.emplace(*std::move(writer), run_.path(), start);

@@ -74,7 +74,8 @@ if [ -e /commands ]; then
   set -- bash -c "$start; . /commands < /dev/null"
 else
   printf '%s\n' "$start" 'PS1="$NODE \W# "' 'ps -o pid,stat,args -p "$(for p in /proc/[0-9]*; do' \
-    '[ "$p/ns/net" -ef /proc/$$/ns/net ] && echo "${p#/proc/}"; done | xargs)" | grep -Ev "ordeal-|bash|ps -o"' > /root/.bashrc
+    '[ "$p/ns/net" -ef /proc/$$/ns/net ] && echo "${p#/proc/}"; done | xargs)" | ' \
+    'grep -Ev "ordeal-(agent|supervisor)|bash -i"' > /root/.bashrc
   set -- bash -i
 fi
 exec chrt --other 0 nsenter --target "$first" --net --mount --pid "$@"
