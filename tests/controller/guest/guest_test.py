@@ -284,7 +284,7 @@ class Faults(Guest):
 
     def test_seeds_find_a_race_between_two_threads(self):
         said = self.ordeal(1, *self.racer("--seeds", "1..40"))
-        self.assertEqual(self.verdict()["headline"]["kind"], "lost write")
+        self.assertIn("Lost write", self.verdict()["headline"])
         self.assertEqual(said.count("starting the cluster in the guest"), 1)
         for _ in range(5):
             self.replay(1)
