@@ -177,7 +177,7 @@ class Refusals(Guest):
 
     def test_a_replay_names_what_differs(self):
         self.ordeal(0, *self.racer("--set", "locked=yes", "--time-limit", "1s"))
-        for name, said in ("system/client.py", "client.py was"), ("nodes/store-1.log", "1.log differs"):
+        for name, said in ("system/client.py", "client.py was"), ("nodes/agent-1.log", "1.log differs"):
             before = (self.latest / name).read_bytes()
             (self.latest / name).write_bytes(before + b"\n")
             self.assertIn(said, self.ordeal((254, 255), "replay", self.latest, "-o", Path(name).stem))
