@@ -72,8 +72,8 @@ bool is_memory_full() {
 class TimeSlices {
  public:
   explicit TimeSlices(Rng rng) : rng_(rng) {
-    write("features", "HRTICK");
-    write("min_granularity_ns", "10000");
+    ORDEAL_CHECK(write("features", "HRTICK"));
+    write("min_granularity_ns", "10000");  // Ignored: Linux 6.6 has dropped this setting.
   }
   void vary() {
     const std::int64_t least = std::int64_t{10'000} << rng_.below(8);
