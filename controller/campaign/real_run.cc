@@ -236,7 +236,6 @@ class Campaign {
     endpoints_ = cluster_->endpoints();
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
-    if (options_.take_seed) plan.seed = options_.take_seed();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
                                              : make_workload(plan);
     if (!workload.ok()) return workload.error();
@@ -246,19 +245,24 @@ class Campaign {
     round_logs_ = RoundLogs(folders_.logs(), info_.node_names);
     if (system_kind(plan).has_folder) assertions_.emplace(folders_.logs(), secrets_).follow(Duration());
     const MonotonicTime start = os::monotonic_now();
-    if (options_.before_events) options_.before_events(Duration());
-    RunLoop loop(plan, plan.seed.value_or(options_.seed()), *std::move(workload), connection->make_client,
-                 start, *hosting);
+    std::optional<RunLoop> loop;
+    // As late as can be, because all seeds of a guest share what comes before.
+    const auto make_loop = [&]() -> RunLoop& {
+      if (options_.take_seed) plan.seed = options_.take_seed();
+      if (options_.before_events) options_.before_events(os::monotonic_now() - start);
+      return loop.emplace(plan, plan.seed.value_or(options_.seed()), *std::move(workload),
+                          connection->make_client, start, *hosting);
+    };
     recorder_.emplace(*std::move(writer), run_.path(), start);
     if (connection->on_start) connection->on_start(start);
-    watch(loop, *connection, *cluster_, start);
+    watch(make_loop, *connection, *cluster_, start);
     end_ = os::monotonic_now();
-    summary_ = loop.summary();
+    summary_ = loop->summary();
     if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0) {
       for (const std::string& quote : split_at<std::string>(explain_start(""), "\n"))
         observer_.note(NoteKind::kSetup, quote);
     }
-    real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop.workload())};
+    real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop->workload())};
     real_.faults_left_out = env::left_out_text(plan);
     if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();
     real_.missing_logs = options_.system->keep_logs(plan, folders_, *cluster_);
@@ -271,7 +275,7 @@ class Campaign {
     if (assertions_) assertions_->follow(end_ - start);
     report::remove_live(run_.path());
     if (!calls_saved.ok()) return calls_saved;
-    checkers_ = make_checkers(loop.workload(), plan);
+    checkers_ = make_checkers(loop->workload(), plan);
     workload_checkers_ = std::ssize(checkers_);
     // Last, so that a program that hangs does not use up the time of the other checkers.
     for (auto& own : options_.system->own_checkers(plan, folders_)) checkers_.push_back(std::move(own));
@@ -301,7 +305,8 @@ class Campaign {
     return hosting;
   }
 
-  void watch(RunLoop& loop, const env::Connection& connection, env::Cluster& cluster, MonotonicTime start) {
+  void watch(const std::function<RunLoop&()>& loop, const env::Connection& connection, env::Cluster& cluster,
+             MonotonicTime start) {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> events) {
       if (options_.before_events) options_.before_events(events.back().time);

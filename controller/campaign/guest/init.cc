@@ -36,6 +36,7 @@ namespace {
 const std::filesystem::path kGuestRun = "/store/latest";
 constexpr const char* kControllerLog = "/controller.log";
 constexpr std::int64_t kWantsSeed = -1;
+constexpr Duration kShellTick = milliseconds(10);
 /// Below this, a write to the disk might fail, and the system would be blamed.
 constexpr std::uint64_t kAvailableKibMin = 40'000;
 
@@ -243,12 +244,12 @@ class Init {
   }
 
   std::optional<Mail> on_tick() {
-    if (++ticks_ % 10 == 0 && is_memory_full()) outbox_.push_back({Mail::Kind::kFull});
+    if (++ticks_ % 2 == 0 && is_memory_full()) outbox_.push_back({Mail::Kind::kFull});
     // The notes and the logs of the set-up stay in the snapshot, for each run that starts from it.
     if (!slices_) return pass_gate();
     slices_->vary();
     // So the logs can tell why a guest has died.
-    if (ticks_ % 100 == 0) send_files("nodes/");
+    if (ticks_ % 20 == 0) send_files("nodes/");
     if (Bytes sent = channel_.take_sent(); !sent.empty())
       outbox_.push_back({Mail::Kind::kChannel, 0, "", std::move(sent)});
     return tell(Mail::Kind::kTick, origin_ ? (os::monotonic_now() - *origin_).ns() : -1);
@@ -297,7 +298,7 @@ class Init {
     if (!shell.ok()) return shell.error();
     std::string keys;
     for (int status = 0, quiet = 0;;) {
-      nap(kGuestTick);
+      nap(kShellTick);
       const bool has_ended = ::waitpid(*shell, &status, WNOHANG) != 0;
       std::string output = os::read_to_end(terminal.get());
       termios mode{};

@@ -17,7 +17,7 @@ namespace ordeal::campaign {
 /// Of the mail and of ChildChannel. An image has the Ordeal that packed it, and outlives an upgrade.
 inline constexpr std::int64_t kGuestProtocol = 1;
 /// A running guest passes a gate at least this often.
-inline constexpr Duration kGuestTick = milliseconds(10);
+inline constexpr Duration kGuestTick = milliseconds(50);
 inline constexpr const char* kGuestSystem = "/system";
 /// If it exists, the shell runs it and ends.
 inline constexpr const char* kGuestCommands = "/commands";

@@ -22,9 +22,9 @@ constexpr unsigned kInterruptsToBreakOff = 3;
 
 class Driver {
  public:
-  Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks);
+  Driver(Cluster& cluster, const DriverHooks& hooks);
 
-  RunReport run();
+  RunReport run(RunLoop& loop);
 
  private:
   void step(const RunInput& input);
@@ -41,7 +41,7 @@ class Driver {
   void end_without_clients() { inbox_.insert(inbox_.end(), 2, Interrupt{}); }
   [[nodiscard]] MonotonicTime next_event() const;
 
-  RunLoop& loop_;
+  RunLoop* loop_ = nullptr;
   Cluster& cluster_;
   const DriverHooks& hooks_;
   Transport transport_;
@@ -66,13 +66,8 @@ class Driver {
   RunQueue run_queue_{start_};
 };
 
-Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
-    : loop_(loop),
-      cluster_(cluster),
-      hooks_(hooks),
-      start_(os::monotonic_now()),
-      next_wake_(start_),
-      next_look_(start_) {
+Driver::Driver(Cluster& cluster, const DriverHooks& hooks)
+    : cluster_(cluster), hooks_(hooks), start_(os::monotonic_now()), next_wake_(start_), next_look_(start_) {
   const auto tell = [this](auto input) { inbox_.emplace_back(std::move(input)); };
   const auto moved = [this](const Endpoint& endpoint) {
     if (contact_) contact_->move(endpoint);  // Null while it is being made, which waits on the transport.
@@ -91,10 +86,11 @@ Driver::Driver(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks)
     end_without_clients();
   };
   contact_ = hooks_.make_contact(transport_, {observed, broken, hooks_.on_note, tell});
-  next_wake_ = os::monotonic_now();  // that took a while, and was nobody's lateness
 }
 
-RunReport Driver::run() {
+RunReport Driver::run(RunLoop& loop) {
+  loop_ = &loop;
+  next_wake_ = os::monotonic_now();  // The contact took a while, which was nobody's lateness.
   while (!finished_ && hooks_.interrupted() < kInterruptsToBreakOff) {
     const MonotonicTime at = os::monotonic_now();
     if (at >= next_look_) look_around();
@@ -117,7 +113,7 @@ RunReport Driver::run() {
     }
   }
   tell_counts();
-  hooks_.on_progress(loop_.progress());
+  hooks_.on_progress(loop_->progress());
   report_.finished = finished_;
   report_.length = os::monotonic_now() - start_;
   report_.wake = wake_lateness_.summary();
@@ -126,7 +122,7 @@ RunReport Driver::run() {
 }
 
 void Driver::step(const RunInput& input) {
-  RunOutput output = loop_.step(os::now(), input);
+  RunOutput output = loop_->step(os::now(), input);
   ++report_.steps;
   if (!output.history.empty()) hooks_.on_history(output.history);
   tell_file_calls(output);
@@ -205,7 +201,7 @@ void Driver::look_around() {
   if (Placement now = cluster_.placement(); now != placement_)
     inbox_.emplace_back(placement_ = std::move(now));
   tell_deaths();
-  hooks_.on_progress(loop_.progress());
+  hooks_.on_progress(loop_->progress());
 }
 
 void Driver::tell_deaths() {
@@ -241,6 +237,10 @@ MonotonicTime Driver::next_event() const {
 }  // namespace
 
 RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks) {
+  return drive([&]() -> RunLoop& { return loop; }, cluster, hooks);
+}
+
+RunReport drive(const std::function<RunLoop&()>& loop, Cluster& cluster, const DriverHooks& hooks) {
   ORDEAL_CHECK(hooks.on_history != nullptr);
   ORDEAL_CHECK(hooks.on_progress != nullptr);
   ORDEAL_CHECK(hooks.on_note != nullptr);
@@ -248,7 +248,8 @@ RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks) {
   ORDEAL_CHECK(hooks.interrupted != nullptr);
   ORDEAL_CHECK(hooks.make_contact != nullptr);
   ORDEAL_CHECK(hooks.make_injector != nullptr);
-  return Driver(loop, cluster, hooks).run();
+  Driver driver(cluster, hooks);
+  return driver.run(loop());
 }
 
 void LatenessHistogram::add(Duration value) {

@@ -58,6 +58,8 @@ struct RunReport {
 
 /// Requires: every hook that is not optional is set; `loop` was not stepped before.
 RunReport drive(RunLoop& loop, Cluster& cluster, const DriverHooks& hooks);
+/// Asks for the loop once the client programs run.
+RunReport drive(const std::function<RunLoop&()>& loop, Cluster& cluster, const DriverHooks& hooks);
 
 /// Counts values by their three leading digits, so its memory does not grow with the length of a run.
 class LatenessHistogram {
