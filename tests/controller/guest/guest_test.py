@@ -121,13 +121,13 @@ class Short(Guest):
 
 
 class Exact(Guest):
-    def check(self, program, *events, options=(), length="4s", **more):
+    def check(self, program, *events, options=(), codes=(0,), **more):
         if not list(Path("/").glob(program)):
             self.skipTest(f"/{program} is not installed")
-        command = *self.plan(length, *events, **more), *options
-        self.ordeal((0, 1), *command, "--seed", 2)
+        command = *self.plan("4s", *events, **more), *options
+        self.ordeal(codes, *command, "--seed", 2)
         other = self.history()
-        self.ordeal((0, 1), *command, "--seed", 1)
+        self.ordeal(codes, *command, "--seed", 1)
         self.assertNotEqual(self.history(), other)
         self.assertEqual(self.verdict()["faults"]["verified"], len(events))
         for _ in range(3):
@@ -152,7 +152,7 @@ class Exact(Guest):
     def test_redis_also_on_a_busy_machine_and_for_an_ordinary_user(self):
         self.check("usr/bin/redis-sentinel",
                    fault("500ms", "2500ms", "partition", shape="isolate-one", target="n1"),
-                   fault("3500ms", "300ms", "kill", target="n3"), options=["--system", "redis"])
+                   fault("3500ms", "300ms", "kill", target="n3"), options=["--system", "redis"], codes=(0, 1))
         code = self.verdict()["exit_code"]
         with contextlib.ExitStack() as stack:
             for _ in range(4):
@@ -294,6 +294,16 @@ class Faults(Guest):
         self.ordeal(0, "export", self.latest)
         self.assertEqual({file.name for file in (self.top / "racer-bug").iterdir()},
                          {"issue.md", "plan.yaml", "report.html", "system"})
+
+    def test_shrink_removes_a_fault_that_the_race_does_not_need(self):
+        plan = {"version": 1, "faults": {"events": [fault("100ms", "100ms", "pause", target="n1")]}}
+        (self.top / "plan.yaml").write_text(json.dumps(plan))
+        self.ordeal(1, *self.racer("--plan", "plan.yaml", "--seeds", "1..40"))
+        run = self.latest.resolve()
+        self.ordeal(0, "shrink", run, "--for", "30m")
+        result = json.loads((run / "shrunk/result.json").read_text())
+        self.assertEqual(result["faults"], 0)
+        self.replay(1, next(run.glob(f"shrunk/**/{result['example']}")))
 
 
 if __name__ == "__main__":
