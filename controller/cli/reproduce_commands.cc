@@ -129,6 +129,8 @@ int shrink_command(ShrinkFlags flags) {
                  0));
   print_line("plan: " +
              (run->directory / reproduce::kShrunkFolder / report::file_names::kPlanGiven).string());
+  if (place->is_guest)
+    print_line("replay: ordeal replay " + report::shell_word(shrunk.example_in(run->directory).string()));
   print_line("next: " + (shrunk.is_finished
                              ? export_it
                              : "it was stopped early, and the same command continues. Or run " + export_it));

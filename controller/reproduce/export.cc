@@ -117,8 +117,7 @@ class Exporter {
   std::optional<ShrinkResult> take_shrunk() {
     std::optional<ShrinkResult> shrunk = read_shrink_result(run_.directory);
     const fs::path folder = run_.directory / kShrunkFolder;
-    Result<FailedRun> example =
-        shrunk ? read_failed_run(folder / "kept/search" / fs::path(shrunk->example).filename()) : Error();
+    Result<FailedRun> example = shrunk ? read_failed_run(shrunk->example_in(run_.directory)) : Error();
     const Result<std::string> text = os::read_file(folder / report::file_names::kPlanGiven);
     Result<Plan> plan = text.ok() ? parse_plan(*text, report::file_names::kPlanGiven) : text.error();
     if (shrunk && !(example.ok() && plan.ok()))

@@ -93,6 +93,10 @@ std::string ShrinkResult::rate_text() const {
   return fmt::format("{}. Without its last fault, it fails in {} of {}", rate, control_failed, control_runs);
 }
 
+std::filesystem::path ShrinkResult::example_in(const std::filesystem::path& run) const {
+  return run / kShrunkFolder / "kept/search" / std::filesystem::path(example).filename();
+}
+
 std::optional<ShrinkResult> read_shrink_result(const std::filesystem::path& run) {
   const Result<std::string> text = os::read_file(run / kShrunkFolder / kResultFile);
   const auto result = text.ok() ? report::parse_document_as<ShrinkResult>(*text, kResultFile) : text.error();

@@ -28,6 +28,7 @@ struct ShrinkResult {
 
   /// "fails in 4 of 5 runs, and in 0 of 2 without its last fault".
   [[nodiscard]] std::string rate_text() const;
+  [[nodiscard]] std::filesystem::path example_in(const std::filesystem::path& run) const;
 };
 [[nodiscard]] std::optional<ShrinkResult> read_shrink_result(const std::filesystem::path& run);
 

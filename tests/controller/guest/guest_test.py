@@ -300,10 +300,9 @@ class Faults(Guest):
         (self.top / "plan.yaml").write_text(json.dumps(plan))
         self.ordeal(1, *self.racer("--plan", "plan.yaml", "--seeds", "1..40"))
         run = self.latest.resolve()
-        self.ordeal(0, "shrink", run, "--for", "30m")
-        result = json.loads((run / "shrunk/result.json").read_text())
-        self.assertEqual(result["faults"], 0)
-        self.replay(1, next(run.glob(f"shrunk/**/{result['example']}")))
+        said = self.ordeal(0, "shrink", run, "--runs", 2)
+        self.assertEqual(json.loads((run / "shrunk/result.json").read_text())["faults"], 0)
+        self.replay(1, Path(re.search(r"ordeal replay (\S+)", said)[1]))
 
 
 if __name__ == "__main__":
