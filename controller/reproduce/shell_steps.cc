@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
+#include "controller/campaign/guest/recording.h"
 #include "controller/campaign/request_log.h"
 #include "controller/env/addresses.h"
 #include "controller/report/encode.h"
@@ -388,7 +389,11 @@ std::string start_script(const Scenario& scenario) {
     for (const Value& step : detail_list(tasks[n - 1], "after_first_start"))
       after += fmt::format("until {} {}; do sleep 1; done\n", node_name(NodeId(n)), words_in(step));
   }
-  const Duration start = run.info.ended.value_or(run.info.started) - run.info.started - run.verdict.length;
+  // On this machine's clock, a guest's run includes its packing and its emulation.
+  const Result<campaign::Recording> guest = campaign::read_recording(run.directory);
+  const Duration whole =
+      guest.ok() ? guest->ended_at : run.info.ended.value_or(run.info.started) - run.info.started;
+  const Duration start = whole - run.verdict.length;
   return fmt::format("{}\n{}sleep {}  # Until the cluster serves.\n{}", text, after,
                      std::max<std::int64_t>(start.ms() / 1000, 5), set_up);
 }

@@ -1,11 +1,13 @@
 #include "controller/campaign/guest/guest_run.h"
 
+#include "common/user_text.h"
 #include "controller/campaign/check_report.h"
 #include "controller/campaign/child_run.h"
 #include "controller/campaign/guest/machine.h"
 #include "controller/campaign/guest/replay.h"
 #include "controller/campaign/real_run.h"
 #include "controller/campaign/round_logs.h"
+#include "controller/env/vm/image_files.h"
 #include "controller/env/vm/place.h"
 #include "controller/env/vm/qemu.h"
 #include "controller/plan/system_kind.h"
@@ -13,6 +15,9 @@
 #include "os/files.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <set>
 
 namespace ordeal::campaign {
 namespace {
@@ -44,6 +49,32 @@ std::string plan_of_guest(const CampaignOptions& options) {
   if (!options.system->starts_by_seed(plan)) plan.seed.reset();
   if (system_kind(plan).has_folder) plan.system.folder = kGuestSystem;
   return print_plan(plan);
+}
+
+/// The nodes of a run on this machine have these files, so they may behave differently. Empty: none is
+/// missing.
+std::string note_on_missing_files(const Plan& plan, const std::filesystem::path& run) {
+  namespace fs = std::filesystem;
+  constexpr std::size_t kNamedMax = 5;
+  if (!system_kind(plan).has_folder) return {};
+  std::set<std::string> missing;
+  std::error_code error;  // Ignored: the copy has said what cannot be read.
+  const std::string own_place = fs::canonical(run, error).string() + "/";
+  for (fs::recursive_directory_iterator at(plan.system.folder, error), end; at != end; at.increment(error)) {
+    const fs::path path = at->path().lexically_relative(plan.system.folder);
+    if (fs::exists(fs::symlink_status(run / env::kSystemCopy / path, error))) continue;
+    at.disable_recursion_pending();
+    const bool is_store = own_place.starts_with(fs::canonical(at->path(), error).string() + "/");
+    if (!is_store && path.filename() != ".git" && path.filename() != "__pycache__")
+      missing.insert(terminal_text(path.string()));
+  }
+  if (missing.empty()) return {};
+  const std::size_t named = std::min(missing.size(), kNamedMax);
+  return fmt::format(
+      "note: the guest lacks {}{} of the system's folder. If the nodes read that, this run tests another "
+      "configuration",
+      fmt::join(missing.begin(), std::next(missing.begin(), static_cast<std::ptrdiff_t>(named)), ", "),
+      named < missing.size() ? fmt::format(" and {} more", missing.size() - named) : "");
 }
 
 /// What the guest could not know.
@@ -80,6 +111,8 @@ Result<RunResult> play_in(const report::RunDirectory& run, const CampaignOptions
   if (Status copied = options.system->store_copy(options.plan, run.path()); !copied.ok())
     return copied.error();
   const std::filesystem::path system = run.path() / env::kSystemCopy;
+  const std::string lacks = note_on_missing_files(options.plan, run.path());
+  if (!lacks.empty()) observer.note(NoteKind::kSetup, lacks);
   const env::GuestNeeds needs = options.system->guest_needs(options.plan);
   const Result<Equipment> equipment = equip(options, needs, system, observer);
   if (!equipment.ok()) return equipment.error();
@@ -101,6 +134,9 @@ Result<RunResult> play_in(const report::RunDirectory& run, const CampaignOptions
   if (written.ok()) written = os::sync_file(run.path() / report::file_names::kVerdict);
   if (written.ok()) written = write_recording(run.path(), recording);
   if (!written.ok()) return written.error();
+  // Again, beside the verdict that it may explain.
+  if (!lacks.empty() && ending->result->verdict.verdict != report::RunVerdict::kValid)
+    observer.note(NoteKind::kCleanup, lacks);
   ending->result->directory = run.path();
   return complete_from_store(*std::move(ending->result), ending->events);
 }
@@ -112,7 +148,8 @@ Status check_guest(const CampaignOptions& options) {
     return invalid_argument(
         "--env vm takes no secrets, because its snapshots would keep them. Give the guest's nodes a fixed "
         "password");
-  return env::vm::check_tools();
+  const Status paths = env::vm::check_paths(options.system->guest_needs(options.plan));
+  return paths.ok() ? env::vm::check_tools() : paths;
 }
 
 Result<RunResult> run_in_guest(const CampaignOptions& options, Observer& observer) {

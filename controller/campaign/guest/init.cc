@@ -179,8 +179,8 @@ class Init {
     if (mail.kind == Mail::Kind::kFolder || mail.kind == Mail::Kind::kLink)
       std::filesystem::create_directories(mail.kind == Mail::Kind::kLink ? kGuestSystem : mail.name, ignored);
     if (mail.kind == Mail::Kind::kLink) std::filesystem::create_symlink(mail.bytes, mail.name, ignored);
-    if (mail.kind == Mail::Kind::kExecutable) ::chmod(mail.name.c_str(), 0755);
-    return mail.kind <= Mail::Kind::kExecutable;
+    if (mail.kind == Mail::Kind::kMode) ::chmod(mail.name.c_str(), static_cast<mode_t>(mail.number));
+    return mail.kind <= Mail::Kind::kMode;
   }
 
   /// The host never answers.
@@ -238,6 +238,7 @@ class Init {
     Rng rng = Rng(static_cast<std::uint64_t>(seed)).split("guest");
     seed_kernel(rng.split("kernel"));
     slices_.emplace(rng.split("slices"));
+    send_files("nodes/");
     // The nodes' timers were set before the seed, and the load would always meet them in the same phase.
     nap(Duration(rng.between(0, milliseconds(100).ns())));
     return seed;

@@ -27,10 +27,10 @@ struct Mail {
     kFile,  ///< the `bytes` of the file `name` from the offset `number` on. It ends with them
     // From the host.
     kFolder,
-    kLink,        ///< to `bytes`
-    kExecutable,  ///< a file that has come
-    kTest,        ///< sleep often, and end with a hash of the times
-    kSetUp,       ///< the plan in `bytes`, whose checkers have `number` milliseconds
+    kLink,   ///< to `bytes`
+    kMode,   ///< `number`, of a file that has come
+    kTest,   ///< sleep often, and end with a hash of the times
+    kSetUp,  ///< the plan in `bytes`, whose checkers have `number` milliseconds
     kSeed,
     kInterrupt,
     kShell,  ///< in the node `name`. `bytes` are the rows and the columns

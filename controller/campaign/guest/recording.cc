@@ -37,6 +37,8 @@ namespace {
 constexpr std::string_view kFolderMark = "folder";
 constexpr std::string_view kLinkMark = "link to ";
 constexpr std::string_view kExecutableMark = "executable ";
+/// After the hash. Servers refuse a key that others can read.
+constexpr std::string_view kPrivateMark = " private";
 
 }  // namespace
 
@@ -65,11 +67,18 @@ std::map<std::string, std::string> list_system_files(const std::filesystem::path
     } else if (const Result<std::string> hash =
                    at->is_regular_file(error) ? env::vm::hash_file(at->path()) : Error();
                hash.ok()) {
-      const bool is_executable = (at->status(error).permissions() & fs::perms::owner_exec) != fs::perms::none;
-      files[path] = std::string(is_executable ? kExecutableMark : "") + *hash;
+      const auto has = [&](fs::perms right) {
+        return (at->status(error).permissions() & right) != fs::perms::none;
+      };
+      files[path] = fmt::format("{}{}{}", has(fs::perms::owner_exec) ? kExecutableMark : "", *hash,
+                                has(fs::perms::others_read) ? "" : kPrivateMark);
     }
   }
   return files;
+}
+
+bool is_same_file(std::string_view mark, std::string_view other) {
+  return mark.substr(0, mark.rfind(kPrivateMark)) == other.substr(0, other.rfind(kPrivateMark));
 }
 
 Result<std::deque<Mail>> set_up_mail(const Recording& recording, const std::filesystem::path& system) {
@@ -84,7 +93,8 @@ Result<std::deque<Mail>> set_up_mail(const Recording& recording, const std::file
       const Result<std::string> content = os::read_file(system / path, os::kNoSizeLimit);
       if (!content.ok()) return content.error();
       post_file(name, 0, *content, mail);
-      if (mark.starts_with(kExecutableMark)) mail.push_back({Mail::Kind::kExecutable, 0, name});
+      const int mode = mark.starts_with(kExecutableMark) ? 0755 : 0644;
+      mail.push_back({Mail::Kind::kMode, mark.ends_with(kPrivateMark) ? mode & 0700 : mode, name});
     }
   }
   mail.push_back({Mail::Kind::kSetUp, recording.check_limit.ms(), "", recording.plan});

@@ -32,6 +32,8 @@ struct Recording {
 
 /// Each path within the folder, with a text that differs if the guest could tell a difference.
 [[nodiscard]] std::map<std::string, std::string> list_system_files(const std::filesystem::path& folder);
+/// Of two such texts. Who may read a file often changes when a run is copied, so the recording decides that.
+[[nodiscard]] bool is_same_file(std::string_view mark, std::string_view other);
 /// What makes the guest set up its cluster.
 [[nodiscard]] Result<std::deque<Mail>> set_up_mail(const Recording& recording,
                                                    const std::filesystem::path& system);

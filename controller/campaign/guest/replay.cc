@@ -101,7 +101,9 @@ Result<Replay> Replay::read(std::filesystem::path path) {
   Result<report::VerdictRecord> verdict = info.ok() ? read_verdict(run.directory) : info.error();
   if (!verdict.ok())
     return invalid_argument(
-        fmt::format("{}. Name the folder of a finished run, such as store/latest", verdict.error().message));
+        fmt::format("{}. Only a run that has ended with a verdict can be replayed. To repeat an export, use "
+                    "the command in its issue.md",
+                    verdict.error().message));
   Result<Recording> recording = read_recording(run.directory);
   if (!recording.ok() && recording.error().code == ErrorCode::kNotFound)
     return invalid_argument(
@@ -129,6 +131,9 @@ Status Replay::prepare(Observer& observer) {
   std::map<std::string, std::string> files = list_system_files(system);
   // The run's programs may have added some.
   std::erase_if(files, [&](const auto& file) { return !recording_.system_files.contains(file.first); });
+  for (auto& [path, mark] : files) {
+    if (is_same_file(mark, recording_.system_files.at(path))) mark = recording_.system_files.at(path);
+  }
   if (files != recording_.system_files)
     return invalid_argument(fmt::format("{} has changed since the run. Restore these files:{}",
                                         system.string(), differences_of(recording_.system_files, files)));

@@ -138,19 +138,10 @@ class Chooser {
   }
 
   Status add_paths() {
+    if (Status fit = check_paths(needs_); !fit.ok()) return fit;
     for (const std::string& given : needs_.paths) {
-      const fs::path path = given.starts_with('/') ? real_path(given) : "";
-      if (path.empty())
-        return invalid_argument(fmt::format(
-            "vm.paths in system.yaml names {}, which is not the absolute path of a file or a folder",
-            terminal_text(given)));
-      if (lies_in(real_path(os::variable("HOME")), path) || lies_in("/root", path) ||
-          lies_in("/home", path) || path.parent_path() == "/home")
-        return invalid_argument(fmt::format(
-            "vm.paths in system.yaml names {}, which holds a home folder. Name only the program's own folder",
-            terminal_text(given)));
       add(given);
-      for (const fs::path& file : files_below(path)) {
+      for (const fs::path& file : files_below(real_path(given))) {
         // A link may lead anywhere, so its target is not taken.
         std::error_code no_link;
         const fs::path target = fs::read_symlink(file, no_link);
@@ -255,6 +246,22 @@ class Chooser {
 };
 
 }  // namespace
+
+Status check_paths(const GuestNeeds& needs) {
+  for (const std::string& given : needs.paths) {
+    const fs::path path = given.starts_with('/') ? real_path(given) : "";
+    if (path.empty())
+      return invalid_argument(fmt::format(
+          "vm.paths in system.yaml names {}, which is not the absolute path of a file or a folder",
+          terminal_text(given)));
+    if (lies_in(real_path(os::variable("HOME")), path) || lies_in("/root", path) || lies_in("/home", path) ||
+        path.parent_path() == "/home")
+      return invalid_argument(fmt::format(
+          "vm.paths in system.yaml names {}, which holds a home folder. Name only the program's own folder",
+          terminal_text(given)));
+  }
+  return {};
+}
 
 Result<ImageFiles> choose_image_files(const GuestNeeds& needs, const Kernel& kernel,
                                       const std::string& programs, const fs::path& system) {

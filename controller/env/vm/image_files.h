@@ -18,6 +18,9 @@ struct ImageFiles {
   std::vector<std::string> notes;
 };
 
+/// kInvalidArgument: one of `needs.paths` is missing, or holds a home folder.
+[[nodiscard]] Status check_paths(const GuestNeeds& needs);
+
 /// `programs` is the folder of Ordeal's own. `system` is the system's folder, and need not exist. Its files
 /// stay out of the image, but their libraries and interpreters go in. kInvalidArgument: one of `needs.paths`
 /// is wrong.

@@ -34,11 +34,13 @@ Kernel kernel_in(const CacheEntry& root) {
 
 Status unpack(const fs::path& package, const fs::path& folder) {
   Result<std::string> done = run_tool({"dpkg-deb", "--extract", package, folder});
-  if (!done.ok()) return done.error();
   const Kernel kernel = kernel_in({folder, nullptr});
-  if (kernel.version.empty())
-    return Error{ErrorCode::kUnsupported, fmt::format("{} has no kernel. Remove it, and run: {}",
-                                                      package.string(), how_to_get_kernel())};
+  if (!done.ok() || kernel.version.empty())
+    return Error{
+        ErrorCode::kUnsupported,
+        fmt::format(
+            "no kernel could be unpacked from {}. Unless that disk is full, remove the file, and run: {}",
+            package.string(), how_to_get_kernel())};
   std::error_code ignored;  // Ignored: it exists, unless the package has its modules in /usr.
   fs::create_directory_symlink("usr/lib", folder / "lib", ignored);
   done = run_tool({"depmod", "-b", folder, kernel.version});

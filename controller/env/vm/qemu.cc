@@ -194,7 +194,7 @@ Error Qemu::ended() {
             fmt::format("the guest was killed by signal {}{}", WTERMSIG(status),
                         WTERMSIG(status) == SIGBUS
                             ? fmt::format(". Is the disk of {} full?", cache_folder().string())
-                            : "")};
+                            : ". If nobody did that, see whether this machine has run out of memory")};
   return {ErrorCode::kInternal,
           fmt::format("the guest ended before its run. The end of its console:\n{}", last_words(console_))};
 }

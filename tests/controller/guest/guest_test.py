@@ -198,13 +198,21 @@ class Refusals(Guest):
         system = self.top / "racer/system.yaml"
         text = system.read_text()
         system.write_text(f"{text}vm: {{paths: [{Path.home()}]}}\n")
-        self.assertIn("holds a home folder", self.ordeal(254, *command))
+        self.assertIn("holds a home folder", self.ordeal(254, *command, "--dry-run"))
         system.write_text(text)
         (self.top / "racer/.env").write_text("KEY=quince\n")
-        self.ordeal(0, *command)
+        (self.top / "racer/key").touch(0o600)
+        self.assertIn("the guest lacks .env of the system's folder", self.ordeal(0, *command))
+        (self.latest / "system/key").chmod(0o644)
         said = self.ordeal(0, "replay", self.latest, "--until", 0, "--shell", "n1",
-                           script="echo files: $(ls -A /system /home /root 2>/dev/null) end")
-        self.assertIn("files: /root: /system: client.py system.yaml end", said)
+                           script="echo files: $(ls -A /system /home /root 2>&-; stat -c%a /system/key)")
+        self.assertIn("files: /root: /system: client.py key system.yaml 600", said)
+
+    def test_a_damaged_kernel_is_named(self):
+        package = next(make_cache(self.top / "cache").rglob("*.deb"))
+        os.truncate(package, 1_000_000)
+        self.program = ["env", f"XDG_CACHE_HOME={self.top}/cache", ORDEAL]
+        self.assertIn(f"no kernel could be unpacked from {package}", self.ordeal(255, *self.plan("1s")))
 
 
 class Endings(Guest):
@@ -222,6 +230,7 @@ class Endings(Guest):
                 self.assertIn(message, process.communicate()[0])
                 self.assertEqual(process.returncode, 255)
                 self.assertFalse(Path(f"/proc/{qemu}").exists())
+                self.assertTrue((self.latest / "nodes/node-1.log").read_text())
 
     def test_a_killed_ordeal_takes_its_guest_along(self):
         with self.start(*self.plan("10m", nodes=1)) as process:
@@ -294,6 +303,7 @@ class Faults(Guest):
         self.ordeal(0, "export", self.latest)
         self.assertEqual({file.name for file in (self.top / "racer-bug").iterdir()},
                          {"issue.md", "plan.yaml", "report.html", "system"})
+        self.assertIn("sleep 5  # Until the cluster serves", (self.top / "racer-bug/issue.md").read_text())
 
     def test_shrink_removes_a_fault_that_the_race_does_not_need(self):
         plan = {"version": 1, "faults": {"events": [fault("100ms", "100ms", "pause", target="n1")]}}
