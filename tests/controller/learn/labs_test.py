@@ -16,7 +16,7 @@ from lab_variants import RIGHT
 
 LESSONS = Path(__file__).resolve().parents[3] / "lessons"
 RELEASED = LESSONS.parent / "tests/compatibility/0.4/lessons"
-LABS = range(11, 18)
+LABS = range(11, 19)
 
 
 class LabTest(unittest.TestCase):
@@ -107,12 +107,12 @@ class Matrix(LabTest):
     def test_solutions_pass_and_wrong_answers_fail_three_times(self):
         language = [] if shutil.which("go") else ["--language", "python"]
         for salt in "abc":
-            self.learn(self.root, "test", "--only", "11-17", "--jobs", 2, "--salt", salt, *language)
+            self.learn(self.root, "test", "--only", "11-18", "--jobs", 2, "--salt", salt, *language)
 
     def test_starters_earn_nothing(self):
         def grade(lab):
             folder = self.start(lab)
-            if lab > 13:
+            if 13 < lab < 18:
                 for file in LESSONS.glob(f"{lab - 1}-*/solution/*.py"):
                     shutil.copy(file, folder)
             self.assertIn("): 0 of ", self.learn(folder, "grade", "..", "--only", lab))
