@@ -142,6 +142,13 @@ func (n *Node) Note(format string, values ...any) {
 	}
 }
 
+// Measure reports a number of at least 0 to an experiment.
+func (n *Node) Measure(name string, value float64) {
+	if n.virtual {
+		fmt.Fprintf(output, "{\"measure\":%s,\"value\":%s}\n", encode(name), encode(value))
+	}
+}
+
 // Run calls start at each start of the node, and returns when the input ends.
 func Run(start func(*Node)) {
 	// More threads and frequent collections would only slow a search down.

@@ -267,7 +267,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
           fmt::format("{}: {} {}", place, problem->path, terminal_text(problem->message, 2000)));
   }
   if (Status status = check_plan(plan); !status.ok()) return status.error();
-  if (options.simulated) {
+  if (options.simulated && !plan.maelstrom) {
     if (const auto settings = sim::Settings::read(plan); !settings.ok()) return settings.error();
   } else if (system_kind(plan).has_folder || !options.secrets.empty()) {
     if (Status status = load_system_of(options, *made); !status.ok()) return status.error();

@@ -79,32 +79,6 @@ class Onlookers : public sim::Spectator {
   report::LeaderLog leaders_;
 };
 
-report::RunInfo describe_simulated(const CampaignOptions& options) {
-  const Plan& plan = options.plan;
-  report::RunInfo info;
-  info.name = plan.name;
-  info.seed = options.seed();
-  info.started = os::now().wall;
-  info.ended = info.started;
-  info.command = options.argv;
-  info.environment = "sim";
-  info.protocol = plan.protocol;
-  info.workload = plan.workload.name;
-  info.nodes = plan.nodes;
-  info.plants = plan.plants;
-  return info;
-}
-
-Status write_inputs(const report::RunDirectory& run, const std::string& plan_given,
-                    const std::string& plan_text, const History& history) {
-  auto writer = run.open_history();
-  if (!writer.ok()) return writer.error();
-  Status status = writer->append(history);
-  if (status.ok()) status = run.write_plan_given(plan_given.empty() ? plan_text : plan_given);
-  if (status.ok()) status = run.write_plan_executed(plan_text);
-  return status;
-}
-
 struct Watched {
   std::string diagram;
   Status logged;  ///< of messages.jsonl
@@ -171,18 +145,8 @@ Result<RunResult> store_simulated(const CampaignOptions& options, report::Report
   auto watched =
       watch(plan, options.seed(), simulated, sim::judged_by(options.for_real_nodes), *run, observer);
   if (!watched.ok()) return watched.error();
-  input.plan_text = print_plan(plan);
-  describe_system(plan, input);
   input.diagram = std::move(watched->diagram);
-  report::RunInfo& info = input.info;
-  info.repeat = {"ordeal", "sim",
-                 "--plan", run->path() / report::file_names::kPlanExecuted,
-                 "--seed", std::to_string(options.seed())};
-  if (options.for_real_nodes) info.repeat.emplace_back("--for-real-nodes");
-  info.versions = report::build_versions();
-  info.machine = report::describe_machine();
-  if (Status written = write_inputs(*run, options.plan_given, input.plan_text, simulated.history);
-      !written.ok())
+  if (Status written = write_simulated_inputs(*run, options, simulated.history, input); !written.ok())
     return written.error();
   // A disk that has no room for the messages may have room for the verdict.
   Result<RunResult> result = finish_simulated(options, std::move(input), std::move(simulated), &*run);
@@ -191,6 +155,40 @@ Result<RunResult> store_simulated(const CampaignOptions& options, report::Report
 }
 
 }  // namespace
+
+report::RunInfo describe_simulated(const CampaignOptions& options) {
+  const Plan& plan = options.plan;
+  report::RunInfo info;
+  info.name = plan.name;
+  info.seed = options.seed();
+  info.started = os::now().wall;
+  info.ended = info.started;
+  info.command = options.argv;
+  info.environment = "sim";
+  info.protocol = plan.protocol;
+  info.workload = plan.workload.name;
+  info.nodes = plan.nodes;
+  info.plants = plan.plants;
+  return info;
+}
+
+Status write_simulated_inputs(const report::RunDirectory& run, const CampaignOptions& options,
+                              const History& history, report::ReportInput& input) {
+  input.plan_text = print_plan(options.plan);
+  describe_system(options.plan, input);
+  report::RunInfo& info = input.info;
+  info.repeat = {"ordeal", "sim",
+                 "--plan", run.path() / report::file_names::kPlanExecuted,
+                 "--seed", std::to_string(options.seed())};
+  if (options.for_real_nodes) info.repeat.emplace_back("--for-real-nodes");
+  info.versions = report::build_versions();
+  info.machine = report::describe_machine();
+  auto writer = run.open_history();
+  Status status = writer.ok() ? writer->append(history) : writer.error();
+  if (status.ok())
+    status = run.write_plan_given(options.plan_given.empty() ? input.plan_text : options.plan_given);
+  return status.ok() ? run.write_plan_executed(input.plan_text) : status;
+}
 
 Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observer) {
   Onlookers onlookers(observer);

@@ -4,12 +4,19 @@
 
 #include "controller/campaign/campaign.h"
 #include "controller/plan/plan.h"
+#include "controller/report/report.h"
+#include "controller/store/store.h"
 
 namespace ordeal::campaign {
 
 /// A run that is stored is simulated twice: once to learn what went wrong and when, and once to draw it.
 /// Errors: those of simulate and of the store.
 [[nodiscard]] Result<RunResult> run_simulated(const CampaignOptions& options, Observer& observer);
+
+[[nodiscard]] report::RunInfo describe_simulated(const CampaignOptions& options);
+/// Stores the plans and the history, and adds to `input` what a stored run's report has.
+[[nodiscard]] Status write_simulated_inputs(const report::RunDirectory& run, const CampaignOptions& options,
+                                            const History& history, report::ReportInput& input);
 
 /// kInvalidArgument: the history of this plan would not fit into the memory that this process may use. The
 /// message gives a time limit that fits.

@@ -25,11 +25,11 @@ struct ServeCommandOptions {
 Result<std::shared_ptr<UsersProgram>> open_for_debugging(const ServeCommandOptions& options) {
   const std::filesystem::path latest =
       options.server.store / report::file_names::kLatest / report::file_names::kSchedule;
-  if (std::error_code ignored; options.schedule.empty() && !std::filesystem::exists(latest, ignored))
-    return open_program(options.bin, {ticks::Setup(), 1, std::vector<ticks::Step>()});
-  const Result<ticks::Schedule> schedule =
-      ticks::load_schedule(options.schedule.empty() ? latest.string() : options.schedule);
-  return schedule.ok() ? open_program(options.bin, *schedule) : schedule.error();
+  return open_program(options.bin, [&](const ticks::OwnParts& own) -> Result<ticks::Schedule> {
+    if (std::error_code ignored; options.schedule.empty() && !std::filesystem::exists(latest, ignored))
+      return ticks::Schedule{{.invariants = "", .own = own}, 1, std::vector<ticks::Step>()};
+    return ticks::load_schedule(options.schedule.empty() ? latest.string() : options.schedule, own);
+  });
 }
 
 int serve_command(ServeCommandOptions options) {

@@ -201,6 +201,7 @@ int sim_command(const SimCommandOptions& options) {
   if (!made.ok() && !plan.plan_file.empty() && ticks::load_schedule(plan.plan_file).ok())
     return refuse(invalid_argument(plan.plan_file + " is a schedule for your own node. Add --bin PROGRAM"));
   if (!made.ok()) return refuse(made.error());
+  if (made->plan.maelstrom) return sim_timed_command(options, *made);
   const Plan typical = plan_of_seed(options, made->plan, made->plan.seed.value_or(1));
   const bool with_report = !options.no_store && !options.seeds && !options.campaigns;
   if (const Status fits = campaign::check_sim_memory(typical, with_report); !fits.ok())

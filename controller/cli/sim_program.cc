@@ -4,15 +4,14 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/program_run.h"
 #include "controller/cli/brief_text.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/terminal.h"
-#include "controller/learn/lab_program.h"
 #include "controller/report/encode.h"
 #include "controller/store/store.h"
 #include "controller/ticks/explain.h"
-#include "controller/ticks/program_checks.h"
 #include "controller/ticks/shrink.h"
 #include "os/clocks.h"
 #include "os/files.h"
@@ -20,6 +19,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <numeric>
 #include <sstream>
 
 namespace ordeal::cli {
@@ -28,10 +28,10 @@ namespace {
 constexpr double kProgramShrinkSeconds = 60;
 constexpr std::size_t kStoryStepsMax = 60;
 
-Result<ticks::Schedule> schedule_of(const SimCommandOptions& options) {
+Result<ticks::Schedule> schedule_of(const SimCommandOptions& options, const ticks::OwnParts& own) {
   const PlanOptions& flags = options.plan;
-  Result<ticks::Schedule> schedule =
-      flags.plan_file.empty() ? ticks::Schedule() : ticks::load_schedule(flags.plan_file);
+  Result<ticks::Schedule> schedule = flags.plan_file.empty() ? ticks::Schedule{{.invariants = "", .own = own}}
+                                                             : ticks::load_schedule(flags.plan_file, own);
   if (!schedule.ok()) return schedule;
   if (schedule->steps && (options.seeds || flags.nodes || flags.workload))
     return invalid_argument(
@@ -156,30 +156,19 @@ int run_one_schedule(const SimCommandOptions& options) {
 
 }  // namespace
 
-Result<std::shared_ptr<UsersProgram>> open_program(const std::string& bin, ticks::Schedule schedule) {
+Result<std::shared_ptr<UsersProgram>> open_program(const std::string& bin, const ScheduleReader& read) {
+  const Result<ticks::ProgramFile> file = ticks::read_program(bin);
+  if (!file.ok()) return file.error();
+  Result<ticks::Schedule> schedule = read(file->own);
+  if (!schedule.ok()) return schedule.error();
   auto opened = std::make_shared<UsersProgram>();
-  opened->schedule = std::move(schedule);
-  if (std::error_code ignored; std::filesystem::is_directory(bin, ignored)) {
-    const Result<learn::StepResult> built =
-        learn::build_in_place(std::filesystem::absolute(bin), opened->program.command);
-    if (!built.ok()) return invalid_argument(built.error().message);
-    if (built->outcome != learn::Outcome::kPassed) return invalid_argument(built->message);
-  } else {
-    const Result<std::string> path = env::pipes::find_node_program(bin);
-    if (!path.ok()) return path.error();
-    opened->program.command = {*path};
-  }
+  opened->schedule = *std::move(schedule);
   const Result<std::filesystem::path> scratch = opened->scratch.make();
   if (!scratch.ok()) return scratch.error();
-  opened->program.scratch = *scratch;
-  const Status speaks = ticks::check_virtual_time(opened->program);
-  if (speaks.ok()) return opened;
-  if (speaks.error().code != ErrorCode::kUnsupported) return speaks.error();
-  return invalid_argument(
-      fmt::format("{} cannot run in virtual time: {}\nUse a library of docs/guides/your-own-node.md, or test "
-                  "the node in real time "
-                  "with `ordeal maelstrom test`",
-                  bin, speaks.error().message));
+  opened->program = {file->command, *scratch};
+  if (const Status prepared = ticks::prepare_program(bin, *file, *scratch); !prepared.ok())
+    return prepared.error();
+  return opened;
 }
 
 campaign::SeedRunner make_seed_runner(const SimCommandOptions& options) {
@@ -206,15 +195,53 @@ int follow_up_program_failure(const SimCommandOptions& options, std::uint64_t se
   return kExitInvalid;
 }
 
+int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan& made) {
+  campaign::CampaignOptions run;
+  run.plan = made.plan;
+  run.plan_given = made.given;
+  run.store = options.no_store ? "" : options.store.value_or("store");
+  run.argv = options.argv;
+  Status status = campaign::fit_program_plan(run.plan, options.plan.plan_file);
+  if (options.seeds || options.campaigns || options.shrink)
+    status = invalid_argument(
+        "a plan with the section maelstrom runs one --seed. Repeat it with `ordeal experiment`, or search "
+        "and "
+        "shrink with --bin");
+  const Result<std::string> prepared = status.ok() ? campaign::prepare_program(run.plan, "") : status.error();
+  if (!prepared.ok()) return exit_with("sim", prepared.error(), Stage::kNoRun);
+  const Result<campaign::ProgramResult> result = campaign::run_program(run);
+  if (!result.ok()) return sim_failed(result.error());
+  const report::VerdictRecord& verdict = result->run.verdict;
+  fmt::print("seed {}: {} of virtual time\n  {}\n", run.seed(), to_text(result->run.info.phases.back().to),
+             operations_text(verdict.operations));
+  std::map<std::string, std::vector<double>> measures;
+  for (const NodeSample& sample : result->samples) measures[sample.name].push_back(sample.value);
+  for (const auto& [name, values] : measures) {
+    fmt::print("  {}: {} from {:.4g} to {:.4g}, mean {:.4g}\n", terminal_text(name),
+               plural(values.size(), "value"), std::ranges::min(values), std::ranges::max(values),
+               std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size()));
+  }
+  fmt::print("{}", result->broken.empty()
+                       ? violation_text(verdict, result->run.history, result->run.info) + checks_text(verdict)
+                       : fit_output(printable(result->broken) + "\n", 4));
+  for (const std::string& reason : texts_of(verdict.vacuous))
+    fmt::print("{}", fit_output("vacuous: " + reason + "\n"));
+  CommandResult outcome = result_of(result->run.info, verdict, "");
+  if (!options.no_store) outcome.report = result->run.directory / report::file_names::kReport;
+  print_sim_ending({verdict.unchecked, std::string(to_text(verdict.verdict)), outcome.report, "", ""});
+  record_result(std::move(outcome));
+  return verdict.exit_code;
+}
+
 int sim_program_command(SimCommandOptions options) {
   const auto refuse = [](const Error& error) { return exit_with("sim", error, Stage::kNoRun); };
   const Result<campaign::SeedRange> seeds = parse_seeds(options.seeds.value_or("1..1"));
   if (!seeds.ok()) return refuse(seeds.error());
-  const Result<ticks::Schedule> schedule = schedule_of(options);
-  if (!schedule.ok()) return refuse(schedule.error());
-  const Result<std::shared_ptr<UsersProgram>> program = open_program(options.bin.value(), *schedule);
+  const Result<std::shared_ptr<UsersProgram>> program = open_program(
+      options.bin.value(), [&](const ticks::OwnParts& own) { return schedule_of(options, own); });
   if (!program.ok()) return refuse(program.error());
   options.program = *program;
+  const ticks::Schedule* schedule = &options.program->schedule;
   const ticks::Setup& setup = schedule->setup;
   print_line(fmt::format("{} on {} of {}, with {}", setup.workload, plural(setup.nodes, "node"), *options.bin,
                          schedule->steps

@@ -18,9 +18,13 @@ struct UsersProgram {
   ticks::Schedule schedule;
 };
 
+using ScheduleReader = std::function<Result<ticks::Schedule>(const ticks::OwnParts& own)>;
 /// `bin` is a program, or a folder with a program.yaml, which this builds. Requires: no other thread.
 [[nodiscard]] Result<std::shared_ptr<UsersProgram>> open_program(const std::string& bin,
-                                                                 ticks::Schedule schedule);
+                                                                 const ScheduleReader& read);
+
+/// Runs a plan that has the section `maelstrom`.
+[[nodiscard]] int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan& made);
 
 /// Requires: options.bin.
 [[nodiscard]] int sim_program_command(SimCommandOptions options);

@@ -128,8 +128,12 @@ class NodeClient final : public Client {
     op_ = invoke.op;
     polled_.reset();
     irregular_.clear();
-    if (op_.f == "ready") {
+    if (is_ready_probe()) {
       out_.sends.push_back({WireId(++step_), options_.home, kMaelstromReady, "", ""});
+    } else if (options_.verbatim) {
+      OrderedBody body = {{"key", op_.key}, {"value", op_.value}};
+      std::erase_if(body, [](const auto& member) { return member.second.is_nil(); });
+      ask(op_.f, std::move(body));
     } else if (op_.f == "crash") {
       end(OpType::kInfo, op_.value, "the client crashed on purpose");
     } else if (op_.extra.contains("seek-to-beginning?")) {
@@ -156,19 +160,26 @@ class NodeClient final : public Client {
 
   void take(const WireReply& reply) {
     if (reply.id != WireId(step_)) return;
-    if (op_.f == "ready") return end(OpType::kOk, {});
+    if (is_ready_probe()) return end(OpType::kOk, {});
     const Result<Value> message = parse_json(reply.body);
     if (!message.ok()) return malformed(message.error().message, reply.body);
     const Value* body = message->find("body");
     if (body == nullptr || body->as_map() == nullptr) return malformed("it has no body", reply.body);
     const Value* type = body->find("type");
     if (type != nullptr && *type == Value("error")) return take_error(*body);
-    const Payload payload = payload_of(options_.workload, type_);
+    const bool has_value = op_.f == "read" || body->find("value") != nullptr;
+    const Payload payload =
+        options_.verbatim ? Payload{has_value ? "value" : ""} : payload_of(options_.workload, type_);
     if (const std::string problem = problem_of(*body, payload); !problem.empty())
       return malformed(problem, print_json(*body));
+    if (options_.verbatim) return end(OpType::kOk, has_value ? *body->find("value") : op_.value);
     if (const std::string problem = irregularity_of(*body, payload); !problem.empty())
       irregular_ = with_reply(problem, print_json(*body));
     take_payload(payload.name.empty() ? Value() : *body->find(payload.name));
+  }
+
+  [[nodiscard]] bool is_ready_probe() const {
+    return op_.f == (options_.verbatim ? kVerbatimReady : "ready");
   }
 
   void ask_for_operation() {
@@ -278,11 +289,15 @@ class NodeClient final : public Client {
     const auto* kind = std::ranges::find_if(
         kErrors, [&](const ErrorKind& each) { return code && *code == Value(each.code); });
     const bool known = kind != kErrors.end();
+    const Value* text = body.find("text");
+    const bool has_text = text != nullptr && text->as_string() != nullptr;
+    // A model knows a failure by its error, such as "empty".
+    if (known && kind->code == 22 && options_.verbatim)
+      return end(OpType::kFail, op_.value, has_text ? terminal_text(*text->as_string()) : "mismatch");
     if (known && kind->code == 22 && op_.f == "cas") return end(OpType::kFail, op_.value, "mismatch");
     std::string error =
         known ? std::string(kind->name) : "error " + to_text(code != nullptr ? *code : Value());
-    if (const Value* text = body.find("text"); text != nullptr && text->as_string() != nullptr)
-      error += ": " + terminal_text(*text->as_string());
+    if (has_text) error += ": " + terminal_text(*text->as_string());
     not_done(known && kind->definite, std::move(error));
   }
 
@@ -297,8 +312,9 @@ class NodeClient final : public Client {
     if (polled_) return end(OpType::kOk, *polled_, "", {{"commit", std::move(error)}});
     const std::string& workload = options_.workload;
     // Maelstrom's clients of these workloads do not look at the error's code.
-    const bool always_unknown = workload == "g-set" || workload.ends_with("-counter");
-    const bool failed = !always_unknown && (definite || op_.f == "read" || op_.f == "assign");
+    const bool always_unknown = !options_.verbatim && (workload == "g-set" || workload.ends_with("-counter"));
+    const bool failed =
+        !always_unknown && (definite || op_.f == "read" || (!options_.verbatim && op_.f == "assign"));
     end(failed ? OpType::kFail : OpType::kInfo, op_.value, std::move(error));
   }
 

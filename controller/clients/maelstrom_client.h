@@ -16,6 +16,8 @@ namespace ordeal {
 inline constexpr const char* kMaelstromRequest = "message";
 /// A request for the host itself, which answers once every node is initialised.
 inline constexpr const char* kMaelstromReady = "ready";
+/// The operation that asks for it in a workload of the user's, which may not use this name.
+inline constexpr const char* kVerbatimReady = "setup";
 
 /// The error of an operation whose reply breaks the protocol starts with this. A sentence follows.
 inline constexpr std::string_view kMalformedReply = "malformed reply: ";
@@ -32,10 +34,11 @@ using OrderedBody = std::vector<std::pair<std::string, Value>>;
 [[nodiscard]] std::string print_body(const OrderedBody& body);
 
 struct MaelstromClientOptions {
-  std::string workload;  ///< Maelstrom's name for it
-  std::string name;      ///< "c7"
-  NodeId home;           ///< the only node that it asks
-  Duration timeout;      ///< of each request
+  std::string workload;   ///< Maelstrom's name for it
+  std::string name;       ///< "c7"
+  NodeId home;            ///< the only node that it asks
+  Duration timeout;       ///< of each request
+  bool verbatim = false;  ///< the workload is the user's own, so operations are sent as they are
 };
 
 [[nodiscard]] std::unique_ptr<Client> make_maelstrom_client(MaelstromClientOptions options);

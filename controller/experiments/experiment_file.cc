@@ -124,10 +124,25 @@ Words filters_of(const MeasureKind& kind) {
       return {"from", "to", "node"};
     case Source::kCounts:
       return kind.name == "count" ? Words{"counter", "node"} : Words{"node"};
+    case Source::kSamples:
+      return {"name", "of", "from", "to", "node"};
     case Source::kHealth:
       break;
   }
   return {};
+}
+
+bool names_percentile(const Tree& name) {
+  return name.text.starts_with('p') && name.text.find_first_of("0123456789") == 1;
+}
+
+void read_statistic(const Tree* of, Measure& measure) {
+  const Words names = {"mean", "min", "max", "sum", "last"};
+  if (of != nullptr && names_percentile(*of)) {
+    measure.percentile = value_or_fail(percentile_measure(of->text), *of, "of").percentile;
+  } else {
+    measure.statistic = names[of != nullptr ? choice_of(*of, names) : 0];
+  }
 }
 
 Measure read_measure(const Tree& tree, bool control) {
@@ -136,8 +151,7 @@ Measure read_measure(const Tree& tree, bool control) {
   for (const MeasureKind& kind : measure_kinds()) names.push_back(kind.name);
   members_of(tree, what);
   const Tree& name = required(tree, "measure", what);
-  const bool is_percentile = name.text.starts_with('p') && name.text.find_first_of("0123456789") == 1 &&
-                             std::ranges::count(names, name.text) == 0;
+  const bool is_percentile = names_percentile(name) && std::ranges::count(names, name.text) == 0;
   Measure measure = is_percentile ? value_or_fail(percentile_measure(name.text), name, "measure")
                                   : Measure{&measure_kinds()[choice_of(name, names)]};
   Words keys = filters_of(*measure.kind);
@@ -156,6 +170,9 @@ Measure read_measure(const Tree& tree, bool control) {
   }
   measure.checker = optional_text(tree, "checker");
   if (measure.kind->name == "count") measure.counter = text_of(required(tree, "counter", what));
+  if (measure.kind->source != Source::kSamples) return measure;
+  measure.counter = text_of(required(tree, "name", what));
+  read_statistic(tree.find("of"), measure);
   return measure;
 }
 
@@ -419,7 +436,9 @@ class Expander {
     // From the tree, whose nodes know the line that they came from.
     const Result<Plan> written = parse_plan(tree);
     if (!written.ok()) throw FieldError{written.error().message + in_words(cell)};
-    const Tree& system = system_kind(*written).has_folder ? *tree.find("system") : tree;
+    const Tree& system = system_kind(*written).has_folder ? *tree.find("system")
+                         : written->maelstrom             ? tree.at("maelstrom").at("bin")
+                                                          : tree;
     const Tree* folder = system.find("folder");
     const NamedFile named{written->system.folder, (folder != nullptr ? *folder : system).file.name(), true};
     if (!named.name.empty() && std::ranges::count(experiment_.named, named) == 0)
@@ -427,7 +446,13 @@ class Expander {
     Result<CompletedPlan> made = surroundings_.make_plan(*written, text, named.beside);
     if (!made.ok()) fail(system, made.error().message + in_words(cell));
     Plan& plan = made->plan;
-    if (!system_kind(plan).can_be_simulated && experiment_.simulated_rounds > 0) {
+    if (plan.maelstrom) {
+      if (const Tree* environments = root_.find("environments");
+          environments != nullptr && experiment_.real_rounds > 0)
+        fail(*environments,
+             "experiments run your own nodes only in virtual time. Write 'environments: [sim]'");
+      experiment_.real_rounds = 0;
+    } else if (!system_kind(plan).can_be_simulated && experiment_.simulated_rounds > 0) {
       if (const Tree* environments = root_.find("environments"))
         fail(*environments, "the simulator cannot run an external system. Write 'environments: [real]'");
       experiment_.simulated_rounds = 0;

@@ -15,6 +15,7 @@
 #include <cmath>
 #include <limits>
 #include <map>
+#include <numeric>
 #include <set>
 
 namespace ordeal::experiments {
@@ -127,19 +128,22 @@ Result<double> take_share(const RunMeter& run, const Measure& measure) {
   });
 }
 
+double quantile_of(std::vector<double> values, double percent) {
+  // In millionths, so that the rank is exact.
+  const auto share = static_cast<std::size_t>(std::llround(percent * 10'000));
+  std::sort(values.begin(), values.end());
+  return values[(values.size() * share + 999'999) / 1'000'000 - 1];
+}
+
 /// With `Percent` 0, the measure names its percentile.
 template <int Percent>
 Result<double> take_quantile(const RunMeter& run, const Measure& measure) {
-  // In millionths, so that the rank is exact.
-  const auto share =
-      static_cast<std::size_t>(std::llround((Percent == 0 ? measure.percentile : Percent) * 10'000));
-  return of_due(run, measure, [share](const std::vector<Request>& due) {
+  return of_due(run, measure, [&](const std::vector<Request>& due) {
     std::vector<double> latencies;
     latencies.reserve(due.size());
     for (const Request& request : due)
       latencies.push_back(request.served ? (request.ended - request.due).seconds() : kNeverServed);
-    std::sort(latencies.begin(), latencies.end());
-    return latencies[(latencies.size() * share + 999'999) / 1'000'000 - 1];
+    return quantile_of(std::move(latencies), Percent == 0 ? measure.percentile : Percent);
   });
 }
 
@@ -269,7 +273,24 @@ Result<double> take_count(const RunMeter& run, const Measure& measure) {
   return sum;
 }
 
-constexpr std::array<MeasureKind, 16> kMeasureKinds = {{
+Result<double> take_own(const RunMeter& run, const Measure& measure) {
+  std::vector<double> values;
+  for (const NodeSample& sample : run.samples()) {
+    const Duration at = sample.time - run.load_start();
+    if (sample.name == measure.counter && passes(measure.nodes, sample.node) && at >= measure.from &&
+        at < run.window_end(measure))
+      values.push_back(sample.value);
+  }
+  if (values.empty()) return invalid_argument("no node reported it in the window");
+  if (measure.percentile > 0) return quantile_of(std::move(values), measure.percentile);
+  if (measure.statistic == "min") return std::ranges::min(values);
+  if (measure.statistic == "max") return std::ranges::max(values);
+  if (measure.statistic == "last") return values.back();
+  const double sum = std::accumulate(values.begin(), values.end(), 0.0);
+  return measure.statistic == "sum" ? sum : sum / static_cast<double>(values.size());
+}
+
+constexpr std::array<MeasureKind, 17> kMeasureKinds = {{
     {"served", "share of operations served", Unit::kShare, Source::kOperations, take_share<true>},
     {"unserved", "share of operations not served", Unit::kShare, Source::kOperations, take_share<false>},
     {"goodput", "goodput", Unit::kRate, Source::kOperations, take_goodput},
@@ -286,9 +307,12 @@ constexpr std::array<MeasureKind, 16> kMeasureKinds = {{
     {"bytes", "number of bytes between nodes", Unit::kNumber, Source::kCounts, take_count},
     {"syncs", "number of disk syncs", Unit::kNumber, Source::kCounts, take_count},
     {"count", "count", Unit::kNumber, Source::kCounts, take_count},
+    {"own", "value", Unit::kNumber, Source::kSamples, take_own},
 }};
 
 std::string why_no_such_checker(const std::string& name, const Plan& plan) {
+  // Only the program knows its checks, and a run lists them if the name is wrong.
+  if (plan.maelstrom) return {};
   // A system may bring a checker program, and is not loaded yet.
   if (system_kind(plan).has_folder &&
       (name == "invariant" || name == "logs" || (has_own_workload(plan) && name == "availability")))
@@ -325,6 +349,7 @@ Result<Measure> percentile_measure(std::string_view name) {
 std::string Measure::key() const {
   std::string text(kind->name);
   if (percentile > 0) text += fmt::format("{}", percentile);
+  if (!statistic.empty()) text += " of=" + statistic;
   if (!counter.empty()) text += " counter=" + counter;
   if (!checker.empty()) text += " checker=" + checker;
   if (!f.empty()) text += fmt::format(" f={}", fmt::join(f, ","));
@@ -347,14 +372,19 @@ std::string why_unmeasurable(const Measure& measure, const Plan& plan, bool simu
            "[real]'";
   if (source == Source::kCounts && system.has_client_programs)
     return fmt::format("only built-in protocols can be measured by '{}'", measure.kind->name);
+  if (source == Source::kSamples && !plan.maelstrom)
+    return "only your own nodes report measures. Name their program in the plan's section maelstrom";
+  if (source == Source::kLeaders && plan.maelstrom)
+    return "Ordeal does not know which of your nodes leads. Let them report elections as a measure of their "
+           "own";
   if (source == Source::kLeaders && !system.protocol(plan).powers.leader)
     return fmt::format("the protocol {} has no leader, so it has no elections", plan.protocol);
   return measure.checker.empty() ? std::string() : why_no_such_checker(measure.checker, plan);
 }
 
 RunMeter::RunMeter(const Plan& plan, const report::RunInfo& info, const report::VerdictRecord& verdict,
-                   const HistoryTable& history)
-    : plan_(plan), info_(info), verdict_(verdict) {
+                   const HistoryTable& history, std::span<const NodeSample> samples)
+    : plan_(plan), info_(info), verdict_(verdict), samples_(samples) {
   const report::PhaseSpan* load = report::load_phase(info);
   if (load == nullptr) {
     problem_ = "the load never began";

@@ -4,6 +4,7 @@
 #include "checkers/history_table.h"
 #include "common/result.h"
 #include "controller/plan/plan.h"
+#include "controller/run/samples.h"
 #include "controller/store/run_info.h"
 
 #include <cstdint>
@@ -25,7 +26,7 @@ enum class Unit : std::uint8_t {
 };
 
 /// What a measure is taken from. This decides which filters it has and where it can be taken.
-enum class Source : std::uint8_t { kOperations, kVerdict, kLeaders, kHealth, kCounts };
+enum class Source : std::uint8_t { kOperations, kVerdict, kLeaders, kHealth, kCounts, kSamples };
 
 class RunMeter;
 struct Measure;
@@ -47,8 +48,9 @@ struct Measure {
   std::vector<std::string> f = {};
   std::vector<NodeId> nodes = {};
   std::string checker = {};
-  std::string counter = {};
-  double percentile = 0;  ///< of percentile_measure
+  std::string counter = {};    ///< or the name of the nodes' own measure
+  double percentile = 0;       ///< of percentile_measure, or of such a measure
+  std::string statistic = {};  ///< of such a measure, unless that is a percentile
 
   /// "p50 f=write from=1s": its name in a run's file.
   [[nodiscard]] std::string key() const;
@@ -75,7 +77,7 @@ class RunMeter {
   };
 
   RunMeter(const Plan& plan, const report::RunInfo& info, const report::VerdictRecord& verdict,
-           const HistoryTable& history);
+           const HistoryTable& history, std::span<const NodeSample> samples = {});
 
   /// The error says why this run has no such value.
   [[nodiscard]] Result<double> take(const Measure& measure) const;
@@ -86,6 +88,7 @@ class RunMeter {
   [[nodiscard]] const report::RunInfo& info() const { return info_; }
   [[nodiscard]] const report::VerdictRecord& verdict() const { return verdict_; }
   [[nodiscard]] const std::vector<Request>& requests() const { return requests_; }
+  [[nodiscard]] std::span<const NodeSample> samples() const { return samples_; }
   /// On the history's clock.
   [[nodiscard]] Duration load_start() const { return start_; }
   /// The end of the measure's window. A load that was cut short ends it early.
@@ -97,6 +100,7 @@ class RunMeter {
   const Plan& plan_;
   const report::RunInfo& info_;
   const report::VerdictRecord& verdict_;
+  std::span<const NodeSample> samples_;
   Duration start_;
   Duration length_;
   std::vector<Request> requests_;

@@ -148,7 +148,8 @@ std::string span_words(double low, double high, Unit unit) {
 std::string measure_words(const Rule& rule) {
   if (!rule.label.empty()) return rule.label;
   const Measure& measure = rule.measure;
-  std::string words(measure.kind->noun);
+  std::string words =
+      (measure.statistic.empty() ? "" : measure.statistic + " ") + std::string(measure.kind->noun);
   if (measure.percentile > 0) words = fmt::format("p{} {}", measure.percentile, words);
   if (!measure.counter.empty()) words += " of " + measure.counter;
   if (!measure.checker.empty()) words += " found by the checker " + measure.checker;

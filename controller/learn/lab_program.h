@@ -10,10 +10,6 @@
 
 namespace ordeal::learn {
 
-/// Builds the program of a folder. If that is passed, `command` starts one node.
-[[nodiscard]] Result<StepResult> build_in_place(const std::filesystem::path& folder,
-                                                std::vector<std::string>& command);
-
 struct LabProgram {
   ticks::Program program;
   std::string why_real_time;  ///< empty: it can run in virtual time

@@ -1,6 +1,8 @@
 #include "controller/plan/maelstrom_rules.h"
 
 #include "common/user_text.h"
+#include "controller/plan/system_kind.h"
+#include "workloads/catalog.h"
 #include "workloads/maelstrom_checks.h"
 
 #include <fmt/format.h>
@@ -122,6 +124,14 @@ std::vector<std::size_t> neighbours_of(std::string_view topology, std::size_t no
 }  // namespace
 }  // namespace maelstrom_rules
 
+bool is_maelstrom_workload(std::string_view name) {
+  return std::ranges::count(maelstrom_workload_names(), name) > 0;
+}
+
+bool may_be_own_workload(std::string_view name) {
+  return is_declarable_name(name) && !is_maelstrom_workload(name) && find_workload(name) == nullptr;
+}
+
 void read_maelstrom_section(OptionReader& reader, Plan& plan) {
   using namespace maelstrom_rules;
   MaelstromPlan& section = plan.maelstrom.emplace();
@@ -193,7 +203,9 @@ std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan) {
   const std::initializer_list<Problem> problems = {
       unless(!section.bin.empty(), "maelstrom.bin", "is missing. It names the program that runs a node"),
       unless(std::ranges::all_of(section.args, is_text), "maelstrom.args", "must be a list of single values"),
-      one_of("workload", plan.workload.name, maelstrom_workload_names()),
+      may_be_own_workload(plan.workload.name) || plan.workload.name == kNoWorkload
+          ? Problem()
+          : one_of("workload", plan.workload.name, maelstrom_workload_names()),
       one_of("topology", section.topology, {"grid", "line", "total", "tree", "tree2", "tree3", "tree4"}),
       one_of("latency_dist", section.latency_dist, {"constant", "uniform", "exponential"}),
       check_names(plan),
@@ -210,7 +222,6 @@ std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan) {
       unless(!marks_latency || plan.workload.name == "broadcast" || plan.workload.name == "g-set",
              "maelstrom.max_latency", "applies only to the workloads broadcast and g-set"),
       unless(plan.system == SystemPlan(), "system", "cannot be combined with the section maelstrom"),
-      unless(!plan.load.open, "load.mode", "must be closed for Maelstrom nodes"),
       unless(!plan.client.policy.is_used() && !plan.client.retry && plan.client.sticky, "client",
              "may set only operation_timeout for Maelstrom nodes"),
   };
@@ -218,6 +229,12 @@ std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan) {
     if (problem) return problem;
   }
   return std::nullopt;
+}
+
+std::optional<PlanProblem> find_problem_in_real_time(const Plan& plan) {
+  using namespace maelstrom_rules;
+  if (plan.load.open) return PlanProblem{"load.mode", "must be closed for Maelstrom nodes in real time"};
+  return one_of("workload", plan.workload.name, maelstrom_workload_names());
 }
 
 std::vector<std::string> maelstrom_node_ids(const Plan& plan) {

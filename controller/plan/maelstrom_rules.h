@@ -12,6 +12,12 @@
 
 namespace ordeal {
 
+/// Nodes in virtual time can run without clients.
+inline constexpr const char* kNoWorkload = "none";
+[[nodiscard]] bool is_maelstrom_workload(std::string_view name);
+/// Whether a program.yaml may give this name to a workload.
+[[nodiscard]] bool may_be_own_workload(std::string_view name);
+
 /// Sets `plan.maelstrom`, `plan.workload.name` and `plan.load.per`.
 void read_maelstrom_section(OptionReader& reader, Plan& plan);
 
@@ -19,6 +25,8 @@ void read_maelstrom_section(OptionReader& reader, Plan& plan);
 
 [[nodiscard]] std::string print_maelstrom_section(const Plan& plan);
 [[nodiscard]] std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan);
+/// What a plan may have only in virtual time.
+[[nodiscard]] std::optional<PlanProblem> find_problem_in_real_time(const Plan& plan);
 
 /// In the order of `node_ids` in `init`.
 [[nodiscard]] std::vector<std::string> maelstrom_node_ids(const Plan& plan);

@@ -1,6 +1,7 @@
 #include "controller/plan/system_kind.h"
 
 #include "common/check.h"
+#include "controller/plan/maelstrom_rules.h"
 #include "nemesis/faults/traits.h"
 #include "workloads/catalog.h"
 
@@ -78,7 +79,9 @@ const ProtocolRow& maelstrom_row(const Plan& /*plan*/) {
 }
 
 Duration maelstrom_final_wait(const Plan& plan) {
-  return has_maelstrom_final_reads(plan.workload.name) ? plan.maelstrom->final_wait : Duration();
+  const std::string& name = plan.workload.name;
+  return has_maelstrom_final_reads(name) || may_be_own_workload(name) ? plan.maelstrom->final_wait
+                                                                      : Duration();
 }
 
 constexpr SystemKind kMaelstromKind = {

@@ -2,7 +2,7 @@ ordeal_library(run
   HEADERS acknowledged_writes.h agreement.h arrivals.h client_faults.h client_pool.h cluster_watch.h counts.h crowded_nodes.h
           damage_reads.h health_watch.h entry_nodes.h examiner.h examiner_clients.h examiner_part.h fault_runner.h final_answers.h holder_faults.h holder_link.h
           parts.h read_back.h readiness.h recorder.h recovery.h replica_log.h
-          round_reads.h round_span.h rounds.h run_loop.h run_state.h standing_faults.h tally.h vacuous_reason.h visits.h
+          round_reads.h round_span.h rounds.h run_loop.h samples.h run_state.h standing_faults.h tally.h vacuous_reason.h visits.h
           backlog.h baseline.h disk_restarts.h quiescence.h random_rounds.h served_share.h
           command_terms.h command_watch.h footprints.h
   SOURCES acknowledged_writes.cc agreement.cc arrivals.cc client_faults.cc client_pool.cc cluster_watch.cc counts.cc health_watch.cc

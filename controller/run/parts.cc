@@ -8,6 +8,7 @@
 #include "controller/clients/program_client.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "node/protocols/catalog.h"
@@ -71,8 +72,12 @@ std::uint32_t clients_max(const Plan& plan) {
 
 Result<std::unique_ptr<Workload>> make_workload(const Plan& plan) {
   if (plan.maelstrom) {
+    if (!is_maelstrom_workload(plan.workload.name))
+      return invalid_argument(
+          fmt::format("only the node's program knows the workload {}. Run its plan with `ordeal sim --plan`",
+                      plan.workload.name));
     return make_maelstrom_workload(plan.workload.name, plan.maelstrom->workload, plan.nodes,
-                                   plan.load.concurrency);
+                                   clients_max(plan));
   }
   WorkloadPlan workload = plan.workload;
   workload.numbers = system_kind(plan).has_client_programs;

@@ -24,9 +24,25 @@ std::string request_line(ProcessId process, const std::string& node, const std::
 
 }  // namespace
 
-Clients::Clients(const Setup& setup, std::uint64_t seed) : rng(Rng(seed).split("workload")), setup_(setup) {
+std::optional<Violation> check_reply(const std::string& node, const Op& op) {
+  const auto irregular = op.extra.find(kIrregularReply);
+  if (irregular == op.extra.end() && !op.error.starts_with(kMalformedReply)) return std::nullopt;
+  return Violation{"protocol", fmt::format("{} sent a {}", node,
+                                           irregular == op.extra.end() ? op.error
+                                                                       : std::string(kMalformedReply) +
+                                                                             *irregular->second.as_string())};
+}
+
+Violation answers_nothing(const std::string& from, const std::string& to, const std::string& line) {
+  return {"protocol",
+          fmt::format("{} sent {} a message that answers no request: {}", from, to, terminal_text(line))};
+}
+
+Clients::Clients(const Setup& setup, std::uint64_t seed, std::shared_ptr<env::PrintedOperations> own)
+    : own_operations(own), rng(Rng(seed).split("workload")), setup_(setup) {
+  if (own) workload = env::make_program_workload(setup.workload, std::move(own));
   // Few keys, because a run has few operations.
-  if (setup.workload != kNoWorkload)
+  if (is_maelstrom_workload(setup.workload))
     workload = make_maelstrom_workload(setup.workload, {.key_count = 3}, setup.nodes, setup.nodes);
 }
 
@@ -52,7 +68,8 @@ void Clients::invoke(Duration now, NodeId node, Op op, bool is_final) {
   op.node = node;
   Slot& slot = slots_[name_of(op.process)];
   if (!slot.client)
-    slot.client = make_maelstrom_client({setup_.workload, name_of(op.process), node, kFinalReadTimeout});
+    slot.client = make_maelstrom_client(
+        {setup_.workload, name_of(op.process), node, kFinalReadTimeout, own_operations != nullptr});
   slot.home = node;
   slot.is_final = is_final;
   slot.operation = operations.size();
@@ -99,9 +116,7 @@ bool Clients::retry(std::size_t operation, const std::string& node) {
 std::optional<Violation> Clients::receive(Duration now, const std::string& from, const Printed& message) {
   const auto found = slots_.find(message.dest);
   const Value* id = message.body.find("in_reply_to");
-  if (found == slots_.end() || id == nullptr)
-    return Violation{"protocol", fmt::format("{} sent {} a message that answers no request: {}", from,
-                                             message.dest, terminal_text(message.line))};
+  if (found == slots_.end() || id == nullptr) return answers_nothing(from, message.dest, message.line);
   Slot& slot = found->second;
   if (!slot.operation || !is_open(*slot.operation) || *id != Value(slot.last_id)) return std::nullopt;
   Operation& operation = operations[*slot.operation];
@@ -112,13 +127,7 @@ std::optional<Violation> Clients::receive(Duration now, const std::string& from,
   Op& end = history[*operation.complete];
   end.node = parse_node_name(from);
   operation.is_refused = end.type == OpType::kFail && !is_result(message.body);
-  const auto irregular = end.extra.find(kIrregularReply);
-  if (irregular == end.extra.end() && !end.error.starts_with(kMalformedReply)) return std::nullopt;
-  return Violation{"protocol",
-                   fmt::format("{} sent a {}", from,
-                               irregular == end.extra.end()
-                                   ? end.error
-                                   : std::string(kMalformedReply) + *irregular->second.as_string())};
+  return check_reply(from, end);
 }
 
 std::optional<Duration> Clients::next_timeout() const {

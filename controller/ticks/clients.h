@@ -29,7 +29,8 @@ class Clients {
     std::string line;
   };
 
-  Clients(const Setup& setup, std::uint64_t seed);
+  /// `own` is null unless the workload is the user's own.
+  Clients(const Setup& setup, std::uint64_t seed, std::shared_ptr<env::PrintedOperations> own);
 
   /// The client that would take the next operation for this node.
   [[nodiscard]] ProcessId idle_client(NodeId node) const;
@@ -48,7 +49,8 @@ class Clients {
   [[nodiscard]] bool is_open(std::size_t operation) const { return !operations[operation].complete; }
 
   std::unique_ptr<Workload> workload;  ///< null: the run has none
-  Rng rng;                             ///< for the workload
+  std::shared_ptr<const env::PrintedOperations> own_operations;
+  Rng rng;  ///< for the workload
   History history;
   std::vector<Operation> operations;
   std::deque<Request> requests;  ///< that no node has got yet
@@ -70,5 +72,11 @@ class Clients {
   const Setup& setup_;
   std::map<std::string, Slot> slots_;  ///< by name
 };
+
+/// For a line of the history, if the reply of `node` that it records breaks the protocol.
+[[nodiscard]] std::optional<Violation> check_reply(const std::string& node, const Op& op);
+/// For a message to a client that lacks `in_reply_to`.
+[[nodiscard]] Violation answers_nothing(const std::string& from, const std::string& to,
+                                        const std::string& line);
 
 }  // namespace ordeal::ticks

@@ -1,6 +1,7 @@
 // The end of a run. Each message takes a millisecond, and each timer fires on time.
 
 #include "common/duration.h"
+#include "common/user_text.h"
 #include "controller/ticks/search.h"
 #include "workloads/maelstrom.h"
 
@@ -43,7 +44,8 @@ class FaultFreePeriod {
   void run() {
     world_.heal();
     if (has_maelstrom_final_reads(setup_.workload)) return read_finally();
-    if (clients_.workload == nullptr) return await_leader();
+    if (clients_.workload == nullptr && world_.rules()) return await_leader();
+    if (!is_maelstrom_workload(setup_.workload)) return finish_own_workload();
     const Step read = read_everything(setup_, clients_.history);
     const std::optional<OpType> outcome = serve(read);
     // Only a write can show that an empty register works.
@@ -141,6 +143,32 @@ class FaultFreePeriod {
     return std::nullopt;
   }
 
+  void finish_own_workload() {
+    const env::PrintedOperations* own = clients_.own_operations.get();
+    if (own != nullptr && own->finals.empty()) {
+      const Op& ping = own->probe.value();
+      return void(serve({Verb::kInvoke, "", "", ping.f, 0, ping.key, ping.value}));
+    }
+    const Duration begin = world_.now() + setup_.recovery;
+    pass_until(begin, [] { return false; });
+    for (Duration at = begin; own != nullptr && !is_over(); at = std::max(at, world_.now()) + kAskEvery) {
+      pass_until(at, [] { return false; });
+      for (const Op& op : own->finals) {
+        for (std::uint32_t n = 1; n <= setup_.nodes && !is_over(); ++n) read_at(at, NodeId(n), op);
+      }
+      const Op* unserved = find_unserved(own->finals, clients_.history);
+      if (unserved == nullptr) return;
+      if (at >= begin + setup_.recovery)
+        return blame("no node served the final " + terminal_text(unserved->f));
+    }
+  }
+
+  void read_at(Duration at, NodeId node, Op op) {
+    const std::size_t operation = clients_.operations.size();
+    world_.read_finally(at, node, std::move(op));
+    pass_until(Duration(INT64_MAX), [&] { return !clients_.is_open(operation); });
+  }
+
   void read_finally() {
     const Duration end = world_.now() + setup_.recovery;
     pass_until(end, [] { return false; });
@@ -148,9 +176,7 @@ class FaultFreePeriod {
       while (!is_over()) {
         std::optional<Op> op = clients_.workload->next_final(clients_.rng, clients_.idle_client(NodeId(n)));
         if (!op) break;
-        const std::size_t operation = clients_.operations.size();
-        world_.read_finally(end, NodeId(n), *std::move(op));
-        pass_until(Duration(INT64_MAX), [&] { return !clients_.is_open(operation); });
+        read_at(end, NodeId(n), *std::move(op));
       }
     }
   }

@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <csignal>
 #include <cstdlib>
 #include <sstream>
@@ -39,6 +40,17 @@ std::string quote_log(std::string_view log) {
   constexpr std::size_t kBytesMax = 800;
   if (log.empty()) return "";
   return fmt::format("\nIts log ends with:\n{}", log.substr(log.size() - std::min(log.size(), kBytesMax)));
+}
+
+Finding finding_of(const Violation& violation) {
+  if (violation.kind == kEventLimit) return {violation.kind, Verdict::kUnknown, violation.text, {}, {}};
+  const std::string summary = violation.text.substr(0, violation.text.find('\n'));
+  return {violation.kind, Verdict::kInvalid, violation.text, {}, {}, summary, violation.kind};
+}
+
+Violation sent_to_nobody(const std::string& from, const std::string& dest) {
+  return {"protocol", fmt::format("{} sent a message to '{}', which is not a node, a service or a client.",
+                                  from, terminal_text(dest))};
 }
 
 Node::~Node() {
@@ -91,6 +103,23 @@ Value::Map Node::begin_life() {
   return {{"seed", static_cast<std::int64_t>(seed)}, {"disk", disk_}, {"debug", debug_}};
 }
 
+void Node::start_life(Duration now, const std::vector<std::string>& names, const Value& topology,
+                      const std::function<bool(Output)>& take) {
+  const auto greet = [&](const std::string& type, std::int64_t id, Value::Map body) {
+    body["type"] = type;
+    body["msg_id"] = id;
+    Output output =
+        receive(now, print_json(Value::Map{{"src", kHostName}, {"dest", name_}, {"body", std::move(body)}}));
+    if (std::ranges::count(output.messages, kHostName, &Printed::dest) == 0 && !output.violation)
+      output.violation = {"protocol", fmt::format("{} did not reply to {} before `done`.", name_, type)};
+    return take(std::move(output));
+  };
+  Value::Map init = begin_life();
+  init["node_id"] = name_;
+  init["node_ids"] = Value::List(names.begin(), names.end());
+  if (greet("init", 1, std::move(init)) && !topology.is_nil()) greet("topology", 2, {{"topology", topology}});
+}
+
 View Node::view() const {
   View view = view_;
   for (const auto& [key, value] : writes_) {
@@ -138,6 +167,7 @@ Output Node::replay(const std::string& input) {
   make_durable(syncing_);
   has_sent_ = false;
   log_.clear();
+  effects_.clear();
   output.violation = converse(input, output);
   lines_left_ = SIZE_MAX;
   if (output.violation) {
@@ -145,7 +175,7 @@ Output Node::replay(const std::string& input) {
     view_.timer.reset();
     output.text = output.violation->kind;
   }
-  if (tape_ != nullptr) tape_->turns.push_back({name_, input, output.text});
+  if (tape_ != nullptr) tape_->turns.push_back({name_, input, output.text, effects_});
   return output;
 }
 
@@ -227,7 +257,10 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   output.text.append(line).append("\n");
   if (lines_left_ == 0) return std::nullopt;
   --lines_left_;
+  effects_.append(effects_.empty() ? "" : ",").append(line);
+  if (members.contains("measure")) return take_sample(line, members, output);
   if (members.contains("sync")) {
+    ++output.syncs;
     syncing_ = writes_.size();
     if (!has_sent_) make_durable(syncing_);
     return std::nullopt;
@@ -237,6 +270,19 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   if (key->second.as_string() == nullptr || !members.contains("value"))
     return refuse(R"(a write that is not like {"write": "key", "value": 1})", line);
   writes_.emplace_back(*key->second.as_string(), std::move(members["value"]));
+  return std::nullopt;
+}
+
+std::optional<Violation> Node::take_sample(std::string_view line, Value::Map& members, Output& output) const {
+  const std::string* name = members["measure"].as_string();
+  const Value& number = members["value"];
+  const double value = number.as_int() != nullptr      ? static_cast<double>(*number.as_int())
+                       : number.as_double() != nullptr ? *number.as_double()
+                                                       : -1;
+  if (name == nullptr || !std::isfinite(value) || value < 0)
+    return refuse(
+        R"(a measure that is not like {"measure": "name", "value": 1.5}, with a value of at least 0)", line);
+  output.samples.push_back({*name, value});
   return std::nullopt;
 }
 

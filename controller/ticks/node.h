@@ -3,13 +3,16 @@
 // its seed and its disk from its input. One process serves any number of lives and runs, since `init` resets
 // it.
 
+#include "checkers/checker.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "common/value.h"
 #include "controller/env/pipes/node_program.h"
+#include "controller/run/samples.h"
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +21,9 @@
 #include <vector>
 
 namespace ordeal::ticks {
+
+/// It sends `init`.
+inline constexpr const char* kHostName = "c0";
 
 // What a node may take for one input.
 inline constexpr Duration kTurnTimeMax = seconds(10);  ///< of real time
@@ -33,6 +39,10 @@ struct Violation {
   std::string kind;  ///< such as node-crash, protocol or election-safety; empty: this machine is at fault
   std::string text;
 };
+/// The kind for a run that is too long, which is no fault of the nodes.
+inline constexpr const char* kEventLimit = "event-limit";
+[[nodiscard]] Finding finding_of(const Violation& violation);
+[[nodiscard]] Violation sent_to_nobody(const std::string& from, const std::string& dest);
 
 struct Printed {
   std::string dest;
@@ -55,6 +65,8 @@ struct Output {
   std::vector<Printed> messages;
   std::string text;  ///< all of it that must repeat: the messages, the writes and the timer
   std::optional<Violation> violation;
+  std::vector<NodeSample> samples = {};  ///< without their node and time
+  std::int64_t syncs = 0;
 };
 
 /// The inputs and outputs of some nodes, in order.
@@ -63,6 +75,7 @@ struct Tape {
     std::string node;
     std::string input;
     std::string output;
+    std::string effects = {};  ///< the lines that came before any crash, separated by commas
   };
   std::vector<Turn> turns;
 };
@@ -82,6 +95,10 @@ class Node {
   std::vector<std::string> crash(std::size_t kept);
   /// Begins a life. Returns the members that `init` has in virtual time.
   [[nodiscard]] Value::Map begin_life();
+  /// The same, and sends `init`, and then `topology` unless that is nil. `take` gets each output, and
+  /// returns whether to go on.
+  void start_life(Duration now, const std::vector<std::string>& names, const Value& topology,
+                  const std::function<bool(Output)>& take);
 
   /// Of its reaction to the next input, only this many lines count. The caller then owes a `crash`.
   void cut_short(std::size_t lines) { lines_left_ = lines; }
@@ -105,6 +122,8 @@ class Node {
   [[nodiscard]] std::optional<Violation> take_line(std::string_view line, Output& output, bool& done);
   [[nodiscard]] std::optional<Violation> take_message(std::string_view line, Value::Map& members,
                                                       Output& output);
+  [[nodiscard]] std::optional<Violation> take_sample(std::string_view line, Value::Map& members,
+                                                     Output& output) const;
   [[nodiscard]] std::optional<Violation> take_done(std::string_view line, Value::Map& members,
                                                    Output& output);
   [[nodiscard]] Violation refuse(std::string_view what, std::string_view line) const;
@@ -131,6 +150,7 @@ class Node {
   std::size_t syncing_ = 0;
   std::size_t lines_left_ = SIZE_MAX;
   bool has_sent_ = false;  ///< in reaction to this input
+  std::string effects_;    ///< the same, for the tape
 };
 
 /// Appends what one read gives. False at the end of the stream.

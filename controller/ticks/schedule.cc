@@ -7,7 +7,6 @@
 #include "controller/env/pipes/network.h"
 #include "controller/ticks/message_rules.h"
 #include "os/files.h"
-#include "workloads/maelstrom.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -79,7 +78,11 @@ bool is_like(const Step& step, const Step& example) {
 }
 
 Value read_json(const YamlNode& node, const std::string& path) {
-  if (node.is_map()) yaml::fail(node, path + " must not be a map");
+  if (node.is_map()) {
+    Value::Map members;
+    for (const YamlNode& member : node.items) members[member.key] = read_json(member, path);
+    return members;
+  }
   if (node.is_null()) return {};
   if (node.is_scalar()) {
     const Result<Value> typed = parse_json(node.text);
@@ -120,6 +123,7 @@ std::string print_step(const Step& step) {
 }
 
 void check_operation(const YamlNode& node, const std::string& path, const Step& step, const Setup& setup) {
+  if (setup.has_own_workload()) return;
   std::vector<std::string> examples;
   for (Step& example : example_operations(setup.workload)) {
     if (is_like(step, example)) return;
@@ -131,12 +135,13 @@ void check_operation(const YamlNode& node, const std::string& path, const Step& 
                                fmt::join(examples, " or ")));
 }
 
-Schedule read_schedule(const YamlNode& root) {
+Schedule read_schedule(const YamlNode& root, const OwnParts& own) {
   if (!root.is_map() || root.at("version").text != "1") yaml::fail(root, "a schedule needs `version: 1`");
   if (root.find("maelstrom") != nullptr)
     yaml::fail(root, "this plan is for real time. Run it with `ordeal maelstrom test --plan`");
   Schedule schedule;
   Setup& setup = schedule.setup;
+  setup.own = own;
   const auto later = [](const YamlNode& /*node*/, const std::string& /*path*/) {};
   yaml::read_map(root, "",
                  {{"version", later},
@@ -177,11 +182,7 @@ std::vector<Step> example_operations(std::string_view workload) {
 }
 
 Status check_setup(const Setup& setup) {
-  if (setup.workload != kNoWorkload && std::ranges::count(maelstrom_workload_names(), setup.workload) == 0) {
-    return invalid_argument(fmt::format("the workload '{}' is not one of Maelstrom's. Choose {} or none",
-                                        terminal_text(setup.workload),
-                                        fmt::join(maelstrom_workload_names(), ", ")));
-  }
+  if (Status known = setup.own.check_workload(setup.workload); !known.ok()) return known;
   if (setup.nodes < 1 || setup.nodes > kNodesMax)
     return invalid_argument(fmt::format("nodes is {}. Choose 1 to {}", setup.nodes, kNodesMax));
   for (const std::string& fault : setup.nemesis) {
@@ -193,11 +194,14 @@ Status check_setup(const Setup& setup) {
   if (!setup.invariants.empty() && setup.invariants != kRulesName)
     return invalid_argument(fmt::format("invariants is '{}'. The only choice is {}",
                                         terminal_text(setup.invariants), kRulesName));
-  if (setup.workload == kNoWorkload && (setup.invariants.empty() || setup.nodes == 1))
+  if (setup.workload == kNoWorkload && setup.own.invariants.empty() &&
+      (setup.invariants.empty() || setup.nodes == 1))
     return invalid_argument(
         "the workload none checks nothing without invariants and several nodes. Add them");
   if (setup.total_availability && setup.has("kill"))
     return invalid_argument("a node that is killed cannot answer every request. Remove kill or availability");
+  if (setup.total_availability && setup.has_own_workload())
+    return invalid_argument("availability is for Maelstrom's workloads. Let your workload's check decide it");
   if (setup.recovery < milliseconds(1) || setup.recovery > seconds(3600))
     return invalid_argument("recovery must be from 1ms to 1h");
   return {};
@@ -241,10 +245,11 @@ Step read_step(const YamlNode& node, const std::string& path, const Setup& setup
   return step;
 }
 
-Result<Schedule> load_schedule(const std::filesystem::path& file) {
+Result<Schedule> load_schedule(const std::filesystem::path& file, const OwnParts& own) {
   const Result<std::string> text = os::read_file(file, kScheduleLimits.bytes);
   if (!text.ok()) return invalid_argument(text.error().message);
-  return yaml::read_document(load_yaml(*text, file.string(), kScheduleLimits), read_schedule);
+  return yaml::read_document(load_yaml(*text, file.string(), kScheduleLimits),
+                             [&](const YamlNode& root) { return read_schedule(root, own); });
 }
 
 std::string print_schedule(const Schedule& schedule, const std::vector<std::string>& comments) {

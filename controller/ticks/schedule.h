@@ -6,6 +6,8 @@
 #include "common/time.h"
 #include "common/value.h"
 #include "common/yaml/document.h"
+#include "controller/plan/maelstrom_rules.h"
+#include "controller/ticks/program_file.h"
 
 #include <cstdint>
 #include <filesystem>
@@ -16,16 +18,16 @@
 
 namespace ordeal::ticks {
 
-inline constexpr const char* kNoWorkload = "none";
-
 struct Setup {
-  std::string workload = "lin-kv";  ///< one of Maelstrom's, or kNoWorkload
+  std::string workload = "lin-kv";  ///< one of Maelstrom's or of `own`, or kNoWorkload
   std::uint32_t nodes = 3;
   std::vector<std::string> nemesis = {"partition", "loss", "duplicate"};
   std::string invariants;           ///< raft, or empty
   bool total_availability = false;  ///< every request must succeed
   Duration recovery = seconds(10);  ///< after the faults, in which the nodes must converge or serve
+  OwnParts own = {};                ///< from the program, since a schedule never names one
 
+  [[nodiscard]] bool has_own_workload() const { return own.workloads.contains(workload); }
   [[nodiscard]] bool has(std::string_view fault) const;
   [[nodiscard]] bool loses_messages() const { return has("loss") || has("partition"); }
   [[nodiscard]] std::vector<std::string> node_names() const;
@@ -57,7 +59,7 @@ struct Schedule {
 /// kInvalidArgument names the setting, and says what is allowed.
 [[nodiscard]] Status check_setup(const Setup& setup);
 /// Errors name the file and the line.
-[[nodiscard]] Result<Schedule> load_schedule(const std::filesystem::path& file);
+[[nodiscard]] Result<Schedule> load_schedule(const std::filesystem::path& file, const OwnParts& own = {});
 /// Throws as the readers of common/yaml/fields.h do.
 [[nodiscard]] Step read_step(const YamlNode& node, const std::string& path, const Setup& setup);
 

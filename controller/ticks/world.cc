@@ -2,7 +2,6 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/check.h"
-#include "common/user_text.h"
 #include "controller/env/pipes/network.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "workloads/maelstrom_checks.h"
@@ -15,17 +14,21 @@ namespace ordeal::ticks {
 namespace {
 
 constexpr std::size_t kRunBytesMax = std::size_t{64} << 20;
-constexpr const char* kHostName = "c0";
 
 bool is_service(std::string_view name) {
   return std::ranges::count(env::pipes::kServiceNames, name) > 0;
 }
 
-Value grid_topology(const Setup& setup) {
+/// For the code that takes a plan. Its load is short, since a run has few operations.
+Plan plan_of(const Setup& setup, std::uint64_t seed = 0) {
   Plan plan;
   plan.nodes = setup.nodes;
+  plan.seed = seed;
+  plan.workload.name = setup.workload;
+  plan.time_limit = {};
+  plan.expect_recovery = setup.recovery;
   plan.maelstrom.emplace().node_names = setup.node_names();
-  return maelstrom_topology(plan);
+  return plan;
 }
 
 sim::Outcome outcome_of(const Violation& violation) {
@@ -38,11 +41,20 @@ sim::Outcome outcome_of(const Violation& violation) {
 }  // namespace
 
 bool can_check_early(const Setup& setup) {
-  return !has_maelstrom_final_reads(setup.workload) && setup.workload != "echo";
+  return !setup.has_own_workload() && !has_maelstrom_final_reads(setup.workload) && setup.workload != "echo";
 }
 
 Cluster::Cluster(const Program& program, const Setup& setup) {
   for (const std::string& name : setup.node_names()) nodes.emplace_back(name, program, &tape);
+}
+
+std::shared_ptr<env::PrintedOperations> Cluster::operations(const Setup& setup, std::uint64_t seed) {
+  if (!setup.has_own_workload() || std::exchange(seed_, seed) == seed) return operations_;
+  Result<env::PrintedOperations> printed = setup.own.generate(plan_of(setup, seed));
+  generated = printed.ok() ? Status() : printed.error();
+  operations_ =
+      std::make_shared<env::PrintedOperations>(printed.ok() ? *std::move(printed) : env::PrintedOperations());
+  return operations_;
 }
 
 World::World(Cluster& cluster, const Setup& setup, std::uint64_t seed, bool debug)
@@ -53,13 +65,14 @@ World::World(Cluster& cluster, const Setup& setup, std::uint64_t seed, bool debu
            .messages = {},
            .operations = {},
            .result = {}},
-      clients_(run_.schedule.setup, seed),
+      clients_(run_.schedule.setup, seed, cluster.operations(setup, seed)),
       services_(Rng(seed).split("services")) {
   ORDEAL_CHECK(cluster.nodes.size() == setup.nodes);
   run_.result.seed = seed;
   if (!setup.invariants.empty()) rules_.emplace(setup.nodes);
   cluster_.tape.turns.clear();
   run_.turns.emplace_back();
+  if (!cluster.generated.ok()) violate({"", cluster.generated.error().message});
   for (Node& node : cluster_.nodes) {
     node.reset(seed, debug);
     start(node);
@@ -76,24 +89,13 @@ void World::violate(Violation violation) {
 }
 
 void World::start(Node& node) {
-  const std::vector<std::string> names = setup().node_names();
-  Value::Map init = node.begin_life();
-  init["node_id"] = node.name();
-  init["node_ids"] = Value::List(names.begin(), names.end());
-  greet(node, "init", std::move(init));
-  if (setup().workload == "broadcast") greet(node, "topology", {{"topology", grid_topology(setup())}});
-}
-
-void World::greet(Node& node, const std::string& type, Value::Map body) {
   if (is_over()) return;
-  body["type"] = type;
-  body["msg_id"] = type == "init" ? 1 : 2;
-  Output output = node.receive(
-      now_, print_json(Value::Map{{"src", kHostName}, {"dest", node.name()}, {"body", std::move(body)}}));
-  const bool is_answered = std::ranges::count(output.messages, kHostName, &Printed::dest) > 0;
-  take(node, std::move(output));
-  if (!is_answered)
-    violate({"protocol", fmt::format("{} did not reply to {} before `done`.", node.name(), type)});
+  node.start_life(now_, setup().node_names(),
+                  setup().workload == "broadcast" ? maelstrom_topology(plan_of(setup())) : Value(),
+                  [&](Output output) {
+                    take(node, std::move(output));
+                    return !is_over();
+                  });
 }
 
 void World::take(Node& node, Output output) {
@@ -122,11 +124,8 @@ void World::check_operations() {
 void World::post(const std::string& from, Printed printed) {
   const bool to_node = find_node(printed.dest) != nullptr;
   if (printed.dest == kHostName) return;
-  if (!to_node && !is_service(printed.dest) && !printed.dest.starts_with('c')) {
-    return violate(
-        {"protocol", fmt::format("{} sent a message to '{}', which is not a node, a service or a client.",
-                                 from, terminal_text(printed.dest))});
-  }
+  if (!to_node && !is_service(printed.dest) && !printed.dest.starts_with('c'))
+    return violate(sent_to_nobody(from, printed.dest));
   if (!to_node && !is_service(printed.dest)) {
     if (auto violation = clients_.receive(run_.turns.back().time, from, printed))
       violate(*std::move(violation));
@@ -244,15 +243,21 @@ void World::time_out_clients(Duration at) {
 
 void World::check_history() {
   sim::SimResult& result = run_.result;
-  if (clients_.workload == nullptr || (!run_.has_healed && !can_check_early(setup()))) return;
-  MaelstromWorkloadOptions options;
-  options.strict = true;
-  options.availability = setup().total_availability && run_.has_healed ? 1 : 0;
-  Budget budget;
-  budget.steps_max = sim::SimOptions().checker_steps_max;
   const HistoryTable table(result.history);
-  for (const auto& checker : make_maelstrom_checkers(setup().workload, options))
-    result.findings.push_back(checker->check(table, budget));
+  const OwnParts& own = setup().own;
+  if (run_.has_healed) result.findings = own.check_history(plan_of(setup(), result.seed), table);
+  if (is_maelstrom_workload(setup().workload) && (run_.has_healed || can_check_early(setup()))) {
+    MaelstromWorkloadOptions options;
+    options.strict = true;
+    options.availability = setup().total_availability && run_.has_healed ? 1 : 0;
+    Budget budget;
+    budget.steps_max = sim::SimOptions().checker_steps_max;
+    for (const auto& checker : make_maelstrom_checkers(setup().workload, options))
+      result.findings.push_back(checker->check(table, budget));
+  }
+  if (!own.invariants.empty())
+    result.findings.push_back(own.check_invariants(plan_of(setup(), result.seed), cluster_.tape));
+  if (result.findings.empty()) return;
   std::ranges::stable_sort(result.findings, std::greater(), &Finding::verdict);
   const Finding& worst = result.findings.front();
   if (worst.verdict == Verdict::kValid) return;
@@ -271,6 +276,7 @@ void World::note_unchecked() {
 }
 
 Result<Run> World::finish() && {
+  if (!cluster_.generated.ok()) return cluster_.generated.error();
   if (violation_ && violation_->kind.empty()) return Error{ErrorCode::kInternal, violation_->text};
   sim::SimResult& result = run_.result;
   result.history = std::move(clients_.history);
@@ -294,7 +300,7 @@ Result<Run> World::finish() && {
   }
   if (!gave_up_.empty()) {
     // The checkers of final reads and of availability would blame the nodes for what did not happen.
-    result.findings = {{"event-limit", Verdict::kUnknown, gave_up_, {}, {}}};
+    result.findings = {finding_of({kEventLimit, gave_up_})};
     result.outcome = sim::Outcome::kUnknown;
     result.kind = result.findings.front().checker;
     result.why = gave_up_;

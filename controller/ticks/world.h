@@ -68,8 +68,16 @@ class Cluster {
   /// The program must outlive this.
   Cluster(const Program& program, const Setup& setup);
 
+  /// Those of the user's own workload, which are kept for the next world with this seed. Null for any other.
+  [[nodiscard]] std::shared_ptr<env::PrintedOperations> operations(const Setup& setup, std::uint64_t seed);
+
   Tape tape;  ///< of the latest world
   std::deque<Node> nodes;
+  Status generated;  ///< an error if the latest `operations` are empty because their program failed
+
+ private:
+  std::optional<std::uint64_t> seed_;
+  std::shared_ptr<env::PrintedOperations> operations_;
 };
 
 class World {
@@ -111,7 +119,6 @@ class World {
   Turn& begin_turn(Step step, Duration at);
   void end_turn();
   void start(Node& node);
-  void greet(Node& node, const std::string& type, Value::Map body);
   bool deliver(const Step& step);
   void take(Node& node, Output output);
   void check_operations();

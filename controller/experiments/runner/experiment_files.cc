@@ -1,6 +1,7 @@
 #include "controller/experiments/runner/experiment_files.h"
 
 #include "controller/campaign/make_plan.h"
+#include "controller/campaign/program_run.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/experiments/runner/result_folder.h"
 #include "controller/plan/system_kind.h"
@@ -38,6 +39,7 @@ class PlanMaker {
   Result<CompletedPlan> operator()(const Plan& written, const std::string& text, const std::string& beside) {
     Result<campaign::MadePlan> made = campaign::make_plan({.text = text, .beside = beside});
     if (!made.ok()) return made.error();
+    if (made->plan.maelstrom) return complete_program_plan(made->plan, beside);
     if (!made->system) return CompletedPlan{made->plan};
     for (const std::string& option : made->system->secrets().options()) {
       if (written.system.options.contains(option))
@@ -55,6 +57,15 @@ class PlanMaker {
   }
 
  private:
+  Result<CompletedPlan> complete_program_plan(Plan plan, const std::string& beside) {
+    if (const Status fits = campaign::fit_program_plan(plan, beside); !fits.ok()) return fits.error();
+    std::string& known = identities_[{plan.maelstrom->bin, {}}];
+    const Result<std::string> identity = known.empty() ? campaign::prepare_program(plan, file_) : known;
+    if (!identity.ok()) return identity.error();
+    known = *identity;
+    return CompletedPlan{plan, nullptr, known};
+  }
+
   std::string file_;  ///< of the experiment
   std::map<std::pair<std::string, std::map<std::string, std::string>>, std::string> identities_;
 };
@@ -96,7 +107,7 @@ Value::Map pack_experiment(const ExperimentFile& file, const Experiment& experim
   std::vector<std::string> completed_plans;
   for (const Trial& trial : experiment.trials) {
     for (const std::optional<std::size_t> plan : {std::optional(trial.plan), trial.baseline}) {
-      if (plan && experiment.plans[*plan].system)
+      if (plan && (experiment.plans[*plan].system || experiment.plans[*plan].plan.maelstrom))
         completed_plans.push_back(print_plan(experiment.plans[*plan].plan));
     }
   }
@@ -125,7 +136,7 @@ Result<Experiment> unpack_experiment(const Value::Map& packed) {
   surroundings->make_plan = [&, make = surroundings->make_plan](
                                 const Plan& written, const std::string& text,
                                 const std::string& beside) -> Result<CompletedPlan> {
-    if (!system_kind(written).has_folder) return make(written, text, beside);
+    if (!system_kind(written).has_folder && !written.maelstrom) return make(written, text, beside);
     Result<Plan> completed =
         parse_plan(next < completed_plans.size() ? completed_plans[next++] : "", "the shard's record");
     if (!completed.ok()) return completed.error();

@@ -1,6 +1,7 @@
 #include "controller/experiments/runner/runner.h"
 
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/program_run.h"
 #include "controller/experiments/words.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
@@ -47,9 +48,10 @@ bool may_hide_violation(const report::VerdictRecord& verdict) {
          });
 }
 
-RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
+RunRecord record_of(const Variant& plan, const campaign::RunResult& result,
+                    std::span<const NodeSample> samples) {
   RunRecord record;
-  const RunMeter meter(plan.plan, result.info, result.verdict, result.history);
+  const RunMeter meter(plan.plan, result.info, result.verdict, result.history, samples);
   for (const VacuousReason& reason : result.verdict.vacuous) {
     if (record.vacuous.empty() && !is_a_measured_outage(plan, reason)) record.vacuous = reason.text;
   }
@@ -74,6 +76,16 @@ RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
                              (fault.to(result.verdict.length) - meter.load_start()).seconds(), fault.kind});
   }
   return record;
+}
+
+Result<campaign::RunResult> run_own_nodes(const campaign::CampaignOptions& options,
+                                          std::vector<NodeSample>& samples) {
+  Result<campaign::ProgramResult> result = campaign::run_program(options);
+  if (!result.ok()) return result.error();
+  // To replace such a run with another seed would hide the bug.
+  if (!result->broken.empty()) return invalid_argument(result->broken);
+  samples = std::move(result->samples);
+  return std::move(result->run);
 }
 
 /// The calling thread is one of the `count`.
@@ -125,6 +137,7 @@ Status Runner::prepare() {
     options.system = experiment_.plans[plan].system;
     options.place = options_.place;
     options.argv = options_.argv;
+    if (options.plan.maelstrom) continue;  // It was checked when the experiment was read.
     // An invariant would end a simulated run at a violation that clients cannot see yet.
     options.for_real_nodes = true;
     if (const Status fits = campaign::prepare_campaign(options); !fits.ok()) {
@@ -140,8 +153,10 @@ Result<RunRecord> Runner::run_one(RunKey run, bool stored) const {
   campaign::CampaignOptions options = prepared_[run.plan];
   options.plan.seed = run.seed;
   options.store = stored ? folder_.store().string() : "";
-  const Result<campaign::RunResult> result = campaign::run_campaign(std::move(options));
-  if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result);
+  std::vector<NodeSample> samples;
+  const Result<campaign::RunResult> result =
+      options.plan.maelstrom ? run_own_nodes(options, samples) : campaign::run_campaign(std::move(options));
+  if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result, samples);
   const Error& error = result.ok() ? result->agreement.error() : result.error();
   return Error{error.code,
                fmt::format("seed {} of {}: {}", run.seed, plan_words(experiment_, run.plan), error.message)};

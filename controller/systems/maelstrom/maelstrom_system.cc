@@ -42,6 +42,8 @@ class MaelstromSystem final : public SystemUnderTest {
 }  // namespace
 
 Result<std::shared_ptr<const SystemUnderTest>> load_maelstrom_system(Plan& plan) {
+  if (const auto problem = find_problem_in_real_time(plan))
+    return invalid_argument("plan: " + problem->path + " " + problem->message);
   Result<std::string> path = pipes::find_node_program(plan.maelstrom->bin);
   if (!path.ok()) return path.error();
   plan.maelstrom->bin = *std::move(path);
