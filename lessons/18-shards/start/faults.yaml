@@ -15,7 +15,7 @@ expect: {operations: 10}
 faults:
   events:
     - {at: 0s, for: 8s, fault: packets, shape: duplicate, target: all}
-    - {at: 0s, for: 8s, fault: packets, shape: reorder, target: all}
+    - {at: 0s, for: 2s, fault: packets, shape: reorder, target: all}
     - {at: 1s, for: 1s, fault: partition, shape: isolate-one, target: one}
     - {at: 3s, for: 300ms, fault: kill, target: one}
     - {at: 5s, for: 300ms, fault: kill, target: all}

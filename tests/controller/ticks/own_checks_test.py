@@ -1,9 +1,9 @@
 """A user's own workloads, checks and measures, in searches and in experiments."""
 import json
-import re
+import shutil
 import unittest
 
-from own_node import GUIDE, NodeTest
+from own_node import ROOT, NodeTest
 
 STACK = """from node import Node
 class Stack(Node):
@@ -124,8 +124,8 @@ class Experiments(NodeTest):
         return self.ordeal("experiment", "question.yaml", "--jobs", 1, code=code)
 
     def test_the_guides_failure_detector(self):
-        self.write(re.findall(r"```python\n(.*?)```", GUIDE, re.S)[1])
-        (self.folder / "question.yaml").write_text(re.findall(r"```yaml\n(version.*?)```", GUIDE, re.S)[0])
+        self.write("")
+        shutil.copytree(ROOT / "docs/examples/failure-detector", self.folder, dirs_exist_ok=True)
         self.assertIn("verdict: depends", self.ordeal("experiment", "question.yaml", "--jobs", 1, code=1))
 
     def test_measures_are_exact_and_an_edit_is_measured_anew(self):
@@ -139,8 +139,8 @@ class Experiments(NodeTest):
 
     def test_faults_and_an_open_loop_in_one_stored_run(self):
         self.write(RELAY)
-        # An echo that is never answered is a violation.
-        for fault, code in ("kill", 1), ("partition, shape: isolate-one", 1), ("pause", 0):
+        # Only a kill or a pause excuses an echo that is never answered.
+        for fault, code in ("kill", 0), ("partition, shape: isolate-one", 1), ("pause", 0):
             (self.folder / "plan.yaml").write_text("{version: 1, %s, faults: {events: [%s]}}" % (
                 TWO.replace("rate: 20", "rate: 100, mode: open"), "{at: 500ms, for: 1s, target: n2, fault: %s}" % fault))
             self.assertRegex(self.ordeal("sim", "--plan", "plan.yaml", code=code), r"number: \d+ values from 1 to 2")

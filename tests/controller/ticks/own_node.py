@@ -9,8 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
-GUIDE = (ROOT / "docs/guides/your-own-node.md").read_text()
-COUNTER = re.search(r"```python\n(.*?)```", GUIDE, re.S)[1]
+COUNTER = re.search(r"```python\n(.*?)```", (ROOT / "docs/guides/your-own-node.md").read_text(), re.S)[1]
 FIGURE_8 = (' and self.log[index]["term"] == self.term', "")
 
 
