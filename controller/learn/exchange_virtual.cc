@@ -68,7 +68,7 @@ class VirtualExchange final : public Exchange {
   void hand_over(const Flight& flight) override { inbox_.push_back(flight); }
 
   void take(const ticks::Node& node, const ticks::Output& output) {
-    ticks::record_view(recording, now_, node.name(), node.view());
+    ticks::record_view(recording, now_, node.name(), node.view(), states_[node.name()]);
     if (output.violation) throw Failure{output.violation->kind, output.violation->text};
     count_output(output.text.size());
     for (const ticks::Printed& message : output.messages) route(node.name(), message.line);
@@ -78,6 +78,7 @@ class VirtualExchange final : public Exchange {
   const std::uint64_t seed_;
   ticks::Tape tape_;
   std::map<std::string, ticks::Node> nodes_;
+  std::map<std::string, Value> states_;  ///< as the player has them
   std::deque<Flight> inbox_;
   Duration now_;
 };

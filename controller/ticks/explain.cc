@@ -72,9 +72,38 @@ std::string entry_words(const Value& entry) {
   return member("type") == "read" ? "read " + member("key") : words_of(*op);
 }
 
-std::string crash_words(const Step& step) {
-  return fmt::format("{} crashes after {} of its output, and restarts", step.node,
-                     plural(step.crash_after, "line"));
+std::string crash_words(const Turn& turn) {
+  const View& view = turn.before_crash;
+  if (view.actions.empty()) return turn.step.node + " crashes after this step, and restarts";
+  const auto list = [](const std::vector<std::string>& actions) {
+    return terminal_text(fmt::format("{}", fmt::join(actions, ", ")), 200);
+  };
+  return fmt::format("{} {}, and crashes{}. It restarts", turn.step.node, list(view.actions),
+                     view.prevented.empty() ? "" : " before it " + list(view.prevented));
+}
+
+/// The entries that a node has replaced or cut off, and not put into a snapshot. Empty if there are none.
+std::string dropped_words(const std::string& node, const Value& before, const Value& after) {
+  if (!is_log_of_terms(before.find("log")) || !is_log_of_terms(after.find("log"))) return "";
+  const Value::List& old = *before.find("log")->as_list();
+  const Value::List& log = *after.find("log")->as_list();
+  std::vector<std::string> dropped;
+  for (std::size_t i = 1; i < old.size(); ++i) {
+    const std::int64_t index = integer_in(before, "log_start") + static_cast<std::int64_t>(i);
+    const std::int64_t place = index - integer_in(after, "log_start");
+    const std::int64_t term = integer_in(old[i], "term");
+    if (place > 0 && (place >= std::ssize(log) || integer_in(log[place], "term") != term))
+      dropped.push_back(fmt::format("#{} of term {} ({})", index, term, entry_words(old[i])));
+  }
+  if (dropped.empty()) return "";
+  return terminal_text(fmt::format("{} drops from its log {}", node, fmt::join(dropped, ", ")), 200);
+}
+
+std::string stored_json(const View::Stored& stored) {
+  std::vector<std::string> pairs;
+  for (const auto& [key, value] : stored)
+    pairs.push_back(fmt::format("[{},{}]", player::json_text(key, 60), player::json_text(value)));
+  return fmt::format("[[{}]]", fmt::join(pairs, ","));
 }
 
 std::string cause_of(const Run& run, const Turn& turn) {
@@ -117,12 +146,15 @@ std::string entries_json(const Value& state) {
 std::vector<std::string> describe_turns(const Run& run) {
   std::vector<std::string> lines;
   std::map<std::string, Value> roles;
+  std::map<std::string, Value> states;
   auto op = run.result.history.begin();
   for (const Turn& turn : run.turns) {
     const bool is_start = &turn == &run.turns.front();
     std::string line = is_start ? "" : cause_of(run, turn);
-    if (turn.step.crash_after > 0) line += ". " + crash_words(turn.step);
+    if (turn.step.crash_after > 0) line += ". " + crash_words(turn);
     for (const auto& [node, view] : turn.views) {
+      const std::string dropped = dropped_words(node, std::exchange(states[node], view.state), view.state);
+      if (!dropped.empty()) line += ". " + dropped;
       const Value* role = view.state.find("role");
       if (role == nullptr || std::exchange(roles[node], *role) == *role) continue;
       line += fmt::format(". {} becomes {}", node, terminal_text(words_of(*role), 40));
@@ -182,8 +214,11 @@ std::string violation_of(const Run& run, const report::VerdictRecord& verdict) {
   return run.result.bad() ? run.result.why : "";
 }
 
-void record_view(player::Recording& recording, Duration at, const std::string& node, const View& view) {
+void record_view(player::Recording& recording, Duration at, const std::string& node, const View& view,
+                 Value& shown) {
   using player::json_text;
+  const std::string dropped = dropped_words(node, std::exchange(shown, view.state), view.state);
+  if (!dropped.empty()) recording.noted(at, node, dropped);
   Value::Map state =
       view.state.as_map() != nullptr ? *view.state.as_map() : Value::Map{{"state", view.state}};
   if (view.state.is_nil()) state.clear();
@@ -200,9 +235,9 @@ void record_view(player::Recording& recording, Duration at, const std::string& n
                  fmt::format("[{},{}]", json_text(name),
                              json_text(value == Value("") ? R"("")" : words_of(value), kFactBytesMax)));
   }
-  if (!view.unsynced.empty())
-    facts.push_back(
-        fmt::format(R"(["not synced",{}])", json_text(fmt::format("{}", fmt::join(view.unsynced, ", ")))));
+  recording.set(at, "disk", node, stored_json(view.disk), "[[]]");
+  recording.set(at, "unsynced", node, stored_json(view.unsynced), "[[]]");
+  recording.set(at, "forgotten", node, stored_json(view.lost), "[[]]");
   if (facts.empty()) facts.emplace_back(R"(["state","not shown"])");
   recording.set(at, "facts", node, fmt::format("[[{}]]", fmt::join(facts, ",")));
   recording.set(at, "timers", node,
@@ -224,6 +259,7 @@ player::Recording record_run(const Run& run, const report::VerdictRecord& verdic
   player::Cues cues(history, violation, cast, recording);
   const std::size_t healed_at = run.schedule.steps.value().size() + 1;
   std::size_t sent = 0;
+  std::map<std::string, Value> states;
   for (std::size_t number = 0; number < run.turns.size(); ++number) {
     const Turn& turn = run.turns[number];
     if (number > 0) cues.play_until(turn.time - nanoseconds(1));
@@ -235,7 +271,7 @@ player::Recording record_run(const Run& run, const report::VerdictRecord& verdic
       recording.noted(turn.time, turn.step.node, cause_of(run, turn));
     }
     cues.play_until(turn.time);
-    if (turn.step.crash_after > 0) recording.noted(turn.time, turn.step.node, crash_words(turn.step));
+    if (turn.step.crash_after > 0) recording.noted(turn.time, turn.step.node, crash_words(turn));
     for (std::size_t i = 0; number == healed_at && run.schedule.setup.loses_messages() && i < sent; ++i) {
       if (run.messages[i].is_in_flight() && run.messages[i].crosses_network())
         recording.lost(turn.time, i, "the faults end");
@@ -244,7 +280,7 @@ player::Recording record_run(const Run& run, const report::VerdictRecord& verdic
       const Message& message = run.messages[sent];
       recording.sent(turn.time, sent, message.from, message.to, player::json_message(message.line));
     }
-    for (const auto& [node, view] : turn.views) record_view(recording, turn.time, node, view);
+    for (const auto& [node, view] : turn.views) record_view(recording, turn.time, node, view, states[node]);
   }
   cues.play_until(Duration(INT64_MAX));
   return recording;

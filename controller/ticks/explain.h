@@ -16,8 +16,10 @@ namespace ordeal::ticks {
 /// What is wrong, in a sentence or a few lines. Empty if nothing is.
 [[nodiscard]] std::string violation_of(const Run& run, const report::VerdictRecord& verdict);
 
-/// A state with `role`, `term` and `log` is drawn as the built-in Raft's is.
-void record_view(player::Recording& recording, Duration at, const std::string& node, const View& view);
+/// A state with `role`, `term` and `log` is drawn as the built-in Raft's is. `shown` is the node's
+/// previous state, and becomes this one.
+void record_view(player::Recording& recording, Duration at, const std::string& node, const View& view,
+                 Value& shown);
 /// Step N of the player is turn N. Requires: the run is for debugging.
 [[nodiscard]] player::Recording record_run(const Run& run, const report::VerdictRecord& verdict);
 

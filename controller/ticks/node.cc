@@ -26,6 +26,29 @@ namespace {
 
 constexpr std::size_t kLogBytesKept = 8000;
 constexpr std::int64_t kTimerMsMax = 1'000'000'000;
+constexpr std::size_t kKeysShown = 12;
+
+/// Keeps both ends of a long value, since a log grows at its end.
+std::string stored_words(const Value& value) {
+  constexpr std::size_t kEndBytes = 70;
+  std::string text = value.is_nil() ? "deleted" : print_json(value);
+  std::erase(text, '"');
+  if (text.size() > 2 * kEndBytes) text.replace(kEndBytes, text.size() - 2 * kEndBytes, " … ");
+  return text;
+}
+
+std::string action_words(const Value& line) {
+  const auto text = [](const Value* value) {
+    return value != nullptr && value->as_string() != nullptr ? terminal_text(*value->as_string(), 40)
+                                                             : "something";
+  };
+  if (line.find("measure") != nullptr) return "measures " + text(line.find("measure"));
+  if (line.find("sync") != nullptr) return "syncs";
+  if (line.find("write") != nullptr) return "writes " + text(line.find("write"));
+  const Value* body = line.find("body");
+  return fmt::format("sends {} to {}", text(body != nullptr ? body->find("type") : nullptr),
+                     text(line.find("dest")));
+}
 
 }  // namespace
 
@@ -89,9 +112,12 @@ void Node::make_durable(std::size_t count) {
 
 std::vector<std::string> Node::crash(std::size_t kept) {
   make_durable(std::min(kept, writes_.size()));
-  std::vector<std::string> lost = view().unsynced;
-  writes_.clear();
   view_ = {};
+  std::vector<std::string> lost;
+  for (const auto& [key, value] : std::exchange(writes_, {})) {
+    if (std::ranges::count(lost, key) == 0) lost.push_back(key);
+    if (debug_) view_.lost[key] = stored_words(value);
+  }
   lines_left_ = SIZE_MAX;
   return lost;
 }
@@ -122,9 +148,10 @@ void Node::start_life(Duration now, const std::vector<std::string>& names, const
 
 View Node::view() const {
   View view = view_;
-  for (const auto& [key, value] : writes_) {
-    if (std::ranges::count(view.unsynced, key) == 0) view.unsynced.push_back(key);
-  }
+  for (const auto& [key, value] : writes_) view.unsynced[key] = stored_words(value);
+  for (auto entry = disk_.begin(); entry != disk_.end() && view.disk.size() < kKeysShown; ++entry)
+    view.disk[entry->first] = stored_words(entry->second);
+  if (disk_.size() > kKeysShown) view.disk["…"] = "and " + plural(disk_.size() - kKeysShown, "more key");
   std::istringstream lines(log_);
   for (std::string line; std::getline(lines, line);) {
     if (!without_blanks(line).empty()) view.log.emplace_back(without_blanks(line));
@@ -168,6 +195,8 @@ Output Node::replay(const std::string& input) {
   has_sent_ = false;
   log_.clear();
   effects_.clear();
+  view_.actions.clear();
+  view_.prevented.clear();
   output.violation = converse(input, output);
   lines_left_ = SIZE_MAX;
   if (output.violation) {
@@ -255,6 +284,7 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   done = members.contains("done");
   if (done) return take_done(line, members, output);
   output.text.append(line).append("\n");
+  if (debug_) (lines_left_ == 0 ? view_.prevented : view_.actions).push_back(action_words(*parsed));
   if (lines_left_ == 0) return std::nullopt;
   --lines_left_;
   effects_.append(effects_.empty() ? "" : ",").append(line);

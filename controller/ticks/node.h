@@ -52,12 +52,19 @@ struct Printed {
 
 /// What the player shows of a node.
 struct View {
+  using Stored = std::map<std::string, std::string>;  ///< keys with their values as JSON, cut short
+
   Value state;
   std::optional<Duration> timer;
   Duration timer_length;  ///< from when it was first announced
   std::string timer_name;
-  std::vector<std::string> unsynced;  ///< keys
-  std::vector<std::string> log;       ///< the new lines of standard error
+  Stored disk;  ///< what is durable; only some of many keys
+  Stored unsynced;
+  Stored lost;  ///< the writes that its latest crash took
+  /// Such as "writes vote", for each line of its reaction. `prevented` has those after `cut_short`.
+  std::vector<std::string> actions;
+  std::vector<std::string> prevented;
+  std::vector<std::string> log;  ///< the new lines of standard error
 };
 
 /// The node's reaction to one input.

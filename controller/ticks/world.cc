@@ -218,6 +218,7 @@ bool World::apply(const Step& step) {
   }
   end_turn();
   if (step.crash_after > 0 && node != nullptr && !is_over()) {
+    if (debug_) run_.turns.back().before_crash = node->view();
     node->crash(node->unsynced());
     start(*node);
   }

@@ -49,6 +49,7 @@ struct Turn {
   bool is_silent = true;                    ///< it printed no message
   std::string timer_name = {};
   std::vector<std::string> lost_writes = {};
+  View before_crash = {};                  ///< of a step with `crash_after`, if the run is for debugging
   std::map<std::string, View> views = {};  ///< by node; empty unless the run is for debugging
 };
 

@@ -44,7 +44,7 @@ class Player {
           (run.verdict ? " For another part, run: ordeal player FOLDER --from SECONDS" : "")) +
       (run.overflowed ? " Too many messages were in flight at its start, so some are left out." : "");
     byId("lanes").append(...timelineLanes(run));
-    Object.assign(byId("scrub"), { min: from, max: to });
+    Object.assign(byId("scrub"), { min: run.placeOf(run.steps[0]), max: run.placeOf(run.steps[run.last]) });
     byId("follow").append(...run.nodes.map((node) => element("option", { value: node }, `only ${node}`)));
     byId("to-violation").disabled = !run.violationStep;
     for (const step of this.moments) {
@@ -75,7 +75,10 @@ class Player {
       on(`next-${kind}`, "click", () => this.go(this.target(kind, 1)));
     }
     on("hide", "change", () => this.show(this.step, this.time));
-    on("scrub", "input", () => this.goToTime(Math.round(byId("scrub").valueAsNumber)));
+    on("scrub", "input", () => {
+      const place = Math.round(byId("scrub").valueAsNumber);
+      return this.run.stepsByInstants ? this.go(this.run.steps[place]) : this.goToTime(place);
+    });
     on("stage", "click", ({ target }) =>
       this.open(this.run.slots.get(/** @type {HTMLElement} */ (target).dataset.message)),
     );
@@ -183,7 +186,7 @@ class Player {
     if (byId("play").textContent !== label) byId("play").textContent = label;
     byId("story").setAttribute("aria-live", this.frame === null ? "polite" : "off");
     byId("time").textContent = momentText(time, 6);
-    byId("scrub").value = String(time);
+    byId("scrub").value = String(this.run.placeOf(step, time));
     byId("scrub").setAttribute("aria-valuetext", momentText(time));
     byId("ring").replaceChildren(...this.ring.draw(this.state, flights, time));
     byId("nodes").replaceChildren(...nodeCards(this.run, this.state, time));

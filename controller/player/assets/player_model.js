@@ -154,6 +154,12 @@ class Run {
     this.violationStep = this.steps.find((step) => step.violation);
   }
 
+  /** Where a step is on the timeline. Most steps of a schedule take no time, so there their numbers count. */
+  /** @param {Step} step */
+  placeOf(step, time = step.time) {
+    return this.stepsByInstants ? step.number : time;
+  }
+
   /** The last step at or before this time. */
   /** @param {number} time */
   stepAt(time) {

@@ -218,12 +218,12 @@ function troublesOf(run, state, node) {
   ].filter(Boolean);
 }
 
-/** @param {State} state @param {"facts" | "values"} what @param {string} node @param {number} copy */
+/** @param {State} state @param {PairsName} what @param {string} node @param {number} copy */
 function pairsOf(state, what, node, copy) {
   const change = /** @type {Change<typeof what> | undefined} */ (
-    state.step.events.find((event) => event.what === what && event.node === node && event.before)
+    state.step.events.find((event) => event.what === what && event.node === node && state.step.number > 0)
   );
-  const before = change && new Map(change.before.value[copy]);
+  const before = change && (change.before || what !== "values") && new Map(change.before?.value[copy]);
   return (state.value(what, node, [])[copy] || []).map(([name, value]) => {
     const look = `of-${what}` + (before && before.get(name) !== value ? " changed" : "");
     return element(
@@ -263,8 +263,8 @@ function coreRows(state, node, copy, time) {
   /** @type {<K extends "timers" | "entries">(what: K) => CoreValues[K][number]} */
   const part = (what) => state.value(what, node, [])[copy] || [];
   /** @param {string} name @param {Child[]} items */
-  const row = (name, items) =>
-    items.length ? element("div", { class: `row ${name}` }, span("heading", name), ...items) : "";
+  const row = (name, items, heading = name) =>
+    items.length ? element("div", { class: `row ${name}` }, span("heading", heading), ...items) : "";
   const roles = state.roles(node);
   const twin = roles.length > 1 ? element("b", { class: "twin" }, `twin ${copy + 1}: ${roles[copy]}`) : "";
   return [
@@ -277,6 +277,9 @@ function coreRows(state, node, copy, time) {
     ),
     row("log", part("entries").map(entryOf)),
     row("data", pairsOf(state, "values", node, copy)),
+    row("disk", pairsOf(state, "disk", node, copy)),
+    row("unsynced", pairsOf(state, "unsynced", node, copy), "not synced"),
+    row("forgotten", pairsOf(state, "forgotten", node, copy), "lost in its last crash"),
   ];
 }
 
@@ -313,11 +316,11 @@ function nodeCards(run, state, time) {
 /** Faults and leaders as bands, above the axis. */
 /** @param {Run} run */
 function timelineLanes(run) {
-  const [from, to] = [run.steps[0].time, run.steps[run.last].time];
-  /** @param {number} time */
-  const share = (time) => (time - from) / Math.max(to - from, 1);
-  /** @param {number} time @param {HTMLElement} node */
-  const at = (time, node) => styled(node, { left: percent(share(time)) });
+  const [from, to] = [run.placeOf(run.steps[0]), run.placeOf(run.steps[run.last])];
+  /** @param {number} place */
+  const share = (place) => (place - from) / Math.max(to - from, 1);
+  /** @param {number} place @param {HTMLElement} node */
+  const at = (place, node) => styled(node, { left: percent(share(place)) });
   /** @type {Lane[]} */
   const lanes = [];
   for (const event of run.held.filter((held) => held.what === "fault" || (held.what === "role" && Run.leads(held)))) {
@@ -327,7 +330,9 @@ function timelineLanes(run) {
       step.events.some((other) => other.node === event.node && other.what === "life" && other.value === "down");
     const death = event.node && run.find(event.step, 1, (step) => step.number >= event.until || dies(step));
     if (event.node && event.step === 0 && run.stateAt(0).life(event.node) === "down") continue;
-    const [start, end] = [run.steps[event.step].time, (death || run.steps[Math.min(event.until, run.last)]).time];
+    const [start, end] = [run.steps[event.step], death || run.steps[Math.min(event.until, run.last)]].map((step) =>
+      run.placeOf(step),
+    );
     let lane = lanes.find((other) => other.what === event.what && other.end <= start);
     if (!lane) lanes.push((lane = { what: event.what, node: element("div"), end }));
     lane.end = end;
@@ -335,9 +340,10 @@ function timelineLanes(run) {
     lane.node.append(styled(at(start, band), { width: percent(share(end) - share(start)) }));
   }
   const axis = element("div", { class: "axis" });
-  const gap = roundStep(Math.max(to - from, 1e6) / 1e9, 8);
-  for (let i = Math.ceil(from / 1e9 / gap); i * gap * 1e9 <= to; i++)
-    axis.append(at(i * gap * 1e9, span("tick", tickText(i * gap, gap))));
-  const flag = run.violationStep ? at(run.violationStep.time, span("flag", "violation")) : "";
+  const unit = run.stepsByInstants ? 1 : 1e9;
+  const gap = roundStep(Math.max(to - from, run.stepsByInstants ? 8 : 1e6) / unit, 8);
+  for (let i = Math.ceil(from / unit / gap); i * gap * unit <= to; i++)
+    axis.append(at(i * gap * unit, span("tick", run.stepsByInstants ? `step ${i * gap}` : tickText(i * gap, gap))));
+  const flag = run.violationStep ? at(run.placeOf(run.violationStep), span("flag", "violation")) : "";
   return [...lanes.sort((a, b) => a.what.localeCompare(b.what)).map((lane) => lane.node), axis, flag];
 }

@@ -27,6 +27,14 @@ function outcomeText(completed) {
   return completed.value === completed.of.value ? "ok" : completed.value;
 }
 
+/** The keys whose values a change of a node's disk has set. */
+/** @param {Change<"disk" | "unsynced">} change */
+function writtenKeys({ value, before }) {
+  const known = new Map(before?.value[0]);
+  const keys = value[0].filter(([key, text]) => known.get(key) !== text).map(([key]) => key);
+  return keys.join(", ");
+}
+
 const lifeWords = { up: "runs again", down: "is down", paused: "is paused" };
 /** @type {Sentences} */
 const sentenceOf = {
@@ -50,6 +58,8 @@ const sentenceOf = {
     const highest = (entries) => entries.slice(-1).filter((entry) => !known.has(String(entry.slice(0, 3))));
     return value.flatMap(highest).map(([index, , text]) => `The log of ${node} now ends with #${index}, ${text}`)[0];
   },
+  disk: (event) => writtenKeys(event) && `The disk of ${event.node} now has ${writtenKeys(event)}`,
+  unsynced: (event) => writtenKeys(event) && `${event.node} writes ${writtenKeys(event)}, which a crash can still take`,
   role: (event) => event.before && `${event.node} becomes ${event.value.join(" and ")}`,
 };
 
@@ -119,7 +129,7 @@ function warningsOf(run, state) {
     /** @param {RunEvent} event */
     const hears = (event) =>
       event.what === "arrived" && event.of.to === answer.node && event.of.from !== answer.of.client;
-    const heard = run.find(answer.step, -1, (step) => step.events.some(hears));
+    const heard = run.find(answer.step + 1, -1, (step) => step.events.some(hears));
     if (heard && heard.number < answer.of.step) {
       warnings.push(
         `${answer.node} answered on its own, ${lengthText(answer.time - heard.time)} after it last heard from another node`,

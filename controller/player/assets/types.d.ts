@@ -48,9 +48,15 @@ interface CoreValues {
   role: string[];
   facts: Pair[][];
   values: Pair[][];
+  disk: Pair[][];
+  unsynced: Pair[][];
+  /** The writes that the latest crash took. */
+  forgotten: Pair[][];
   timers: Timer[][];
   entries: Entry[][];
 }
+
+type PairsName = "facts" | "values" | "disk" | "unsynced" | "forgotten";
 
 /** The `value` of each kind of event that sets a state. */
 interface StateValues extends CoreValues {

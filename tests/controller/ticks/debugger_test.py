@@ -19,6 +19,60 @@ steps:
   - {deliver: request_vote, from: n1, to: n2}
   - {deliver: request_vote_ok, from: n2, to: n1}
 """
+DISK = """from node import Node
+class Log(Node):
+    def start(self):
+        self.log = [{"term": 0}] + self.disk.get("log", [])
+        self.call("lin-tso", {"type": "ts"}, lambda _: None)
+    def on_write(self, request):
+        self.log.append({"term": 1, "op": {name: request[name] for name in ("type", "key", "value")}})
+        self.write("log", self.log[1:])
+        if request["value"] == 1:
+            self.sync()
+        self.write("<b>count", len(self.log) - 1)
+        self.reply(request)
+    def on_read(self, request):
+        self.call("lin-kv", {"type": "read", "key": 0}, lambda _: self.reply(request, value=7))
+Log().run()
+"""
+CRASHES = """version: 1
+nodes: 2
+steps:
+  - {deliver: ts, from: n2, to: lin-tso}
+  - {deliver: ts_ok, from: lin-tso, to: n2}
+  - {invoke: write, node: n1, key: 0, value: 1}
+  - {invoke: write, node: n1, key: 0, value: 2, at: 900ms}
+  - {crash: n1}
+  - {invoke: write, node: n2, key: 0, value: 1, crash_after: 1}
+  - {invoke: read, node: n2, key: 0}
+  - {deliver: read, from: n2, to: lin-kv}
+  - {deliver: error, from: lin-kv, to: n2}
+"""
+
+
+class Player(NodeTest):
+    @unittest.skipUnless(PROGRAM, "Chromium is not installed")
+    def test_shows_disks_crashes_and_each_step_on_the_timeline(self):
+        self.write(DISK)
+        (self.folder / "crashes.yaml").write_text(CRASHES)
+        out = self.sim("--plan crashes.yaml", 1)
+        self.assertIn("n2 writes log, and crashes before it syncs, writes <b>count, sends write_ok to c", out)
+        browser = Browser(self.folder / "profile")
+        self.addCleanup(browser.close)
+        browser.open((self.folder / "store/latest/player.html").as_uri() + "#step=4")
+        browser.wait("document.querySelector('.card')")
+        self.assertIn("<b>count 2", browser.text("[data-node=n1] .unsynced"))
+        browser.press("ArrowRight")
+        self.assertIn("n1 drops from its log #2 of term 1 (0=2)", browser.text("#story"))
+        self.assertIn("value:2", browser.text("[data-node=n1] .forgotten"))
+        self.assertRegex(browser.text("[data-node=n1] .disk"), r"log .*value:1}")
+        self.assertNotIn("value:2", browser.text("[data-node=n1] .disk"))
+        last = int(browser.text("#link").split()[-1])
+        browser.click("#scrub", 7 / last)
+        self.assertEqual(browser.text("#link"), f"step 7 of {last}")
+        browser.press("v")
+        self.assertIn("n2 receives error", browser.text("#story"))
+        self.assertNotIn("on its own", browser.text("#story"))
 
 
 class Debugger(NodeTest):
