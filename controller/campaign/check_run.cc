@@ -48,7 +48,7 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
                                                                CheckOptions& options) {
   options.model = model_of_workload(run);
   std::vector<std::unique_ptr<Checker>> checkers = checkers_of_workload(run);
-  if (!plan && has_stored_program_finding(run))
+  if (!plan && !has_schedule(run) && has_stored_program_finding(run))
     checkers.push_back(
         env::make_withheld_checker("this run has a checker program, which cannot run, because "
                                    "plan.executed.yaml is missing or damaged"));
@@ -115,9 +115,9 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
     checkers = *std::move(planned);
     options.checkers = checkers;
   }
-  // The simulator's invariants alone judged such a run, or the verdict's own rules.
-  const bool has_no_model =
-      as_planned && checkers.empty() && (has_schedule(*run) || (plan && uses_commands(*plan)));
+  // The simulator's invariants alone judged such a run, or a node's own checks, or the verdict's own rules.
+  const bool has_no_model = as_planned && checkers.empty() &&
+                            (has_schedule(*run) || (plan && (plan->maelstrom || uses_commands(*plan))));
   if (has_no_model) options.model = "availability";  // It assumes nothing about the operations.
   // Not by check_file, because the headline chooses the violation.
   const bool minimise = std::exchange(options.minimise, false);

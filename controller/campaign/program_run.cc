@@ -82,14 +82,21 @@ Status fit_program_plan(Plan& plan, const std::string& beside) {
   return known.ok() ? check_virtual_settings(plan) : known;
 }
 
-Result<std::string> prepare_program(const Plan& plan, const std::string& besides) {
-  const std::string& bin = plan.maelstrom->bin;
-  const Result<ticks::ProgramFile> file = ticks::read_program(bin, plan.maelstrom->args);
+Status prepare_program(const Plan& plan) {
+  const Result<ticks::ProgramFile> file = ticks::read_program(plan.maelstrom->bin, plan.maelstrom->args);
   if (!file.ok()) return file.error();
-  const Status prepared =
-      with_scratch([&](const std::string& scratch) { return ticks::prepare_program(bin, *file, scratch); });
-  if (!prepared.ok()) return prepared.error();
+  return with_scratch([&](const std::string& scratch) {
+    return ticks::prepare_program(plan.maelstrom->bin, *file, scratch);
+  });
+}
+
+Result<std::string> program_identity(const Plan& plan, const std::string& besides) {
+  const std::string& bin = plan.maelstrom->bin;
+  const Result<ticks::ProgramFile> file = ticks::read_program(bin);
+  if (!file.ok()) return file.error();
   if (file->run.empty()) return os::read_file(bin, os::kNoSizeLimit);
+  if (const Status built = file->build.empty() ? Status() : prepare_program(plan); !built.ok())
+    return built.error();
   return env::describe_system(bin, {}, [&](const std::filesystem::path& path) {
     std::error_code missing;
     return report::is_store_entry(path) || std::filesystem::equivalent(path, besides, missing);
@@ -97,8 +104,7 @@ Result<std::string> prepare_program(const Plan& plan, const std::string& besides
 }
 
 Result<ProgramResult> run_program(const CampaignOptions& options) {
-  Plan plan = options.plan;
-  plan.seed = options.seed();
+  const Plan& plan = options.plan;
   const Result<ticks::ProgramFile> file = ticks::read_program(plan.maelstrom->bin, plan.maelstrom->args);
   if (!file.ok()) return file.error();
   Result<ticks::TimedRun> run = with_scratch([&](const std::string& scratch) {

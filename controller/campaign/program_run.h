@@ -12,9 +12,11 @@ namespace ordeal::campaign {
 
 // These require: fit_program_plan.
 
-/// Builds the program, and checks that it speaks virtual time. Returns a text that changes with its files,
-/// other than stores and `besides`.
-[[nodiscard]] Result<std::string> prepare_program(const Plan& plan, const std::string& besides);
+/// A text that changes with the program's files, other than stores and `besides`. It builds the program if
+/// that needs a build, whose output is among those files.
+[[nodiscard]] Result<std::string> program_identity(const Plan& plan, const std::string& besides);
+/// Builds the program, and checks that it speaks virtual time.
+[[nodiscard]] Status prepare_program(const Plan& plan);
 
 struct ProgramResult {
   RunResult run;
@@ -22,6 +24,7 @@ struct ProgramResult {
   std::string broken;  ///< what cut the run short, so that it measures nothing; empty: nothing did
 };
 /// It may be called from several threads at once. The seed 1 runs twice, to check that it repeats.
+/// Requires: the plan has a seed.
 [[nodiscard]] Result<ProgramResult> run_program(const CampaignOptions& options);
 
 }  // namespace ordeal::campaign

@@ -32,16 +32,21 @@ bool is_held_to_recovery(const fs::path& run, const Plan& plan) {
   return settings.ok() && sim::judges_recovery(plan, *settings);
 }
 
-std::vector<std::unique_ptr<Checker>> checkers_of_schedule(const fs::path& run) {
-  const Result<report::RunInfo> info = read_run_info(run);
-  if (!info.ok() || std::ranges::count(maelstrom_workload_names(), info->workload) == 0) return {};
-  auto checkers = make_maelstrom_checkers(info->workload, {.strict = true});
-  // A run that was cut short left them out, because they would blame the nodes for what did not happen.
+/// A run of a user's nodes in virtual time that was cut short left its checkers out, because they would blame
+/// the nodes for what did not happen.
+std::vector<std::unique_ptr<Checker>> those_that_ran(const fs::path& run,
+                                                     std::vector<std::unique_ptr<Checker>> checkers) {
   const Result<report::VerdictRecord> record = read_verdict(run);
   std::erase_if(checkers, [&](const std::unique_ptr<Checker>& checker) {
     return record.ok() && std::ranges::count(record->findings, checker->name(), &Finding::checker) == 0;
   });
   return checkers;
+}
+
+std::vector<std::unique_ptr<Checker>> checkers_of_schedule(const fs::path& run) {
+  const Result<report::RunInfo> info = read_run_info(run);
+  if (!info.ok() || std::ranges::count(maelstrom_workload_names(), info->workload) == 0) return {};
+  return those_that_ran(run, make_maelstrom_checkers(info->workload, {.strict = true}));
 }
 
 }  // namespace
@@ -93,7 +98,8 @@ std::vector<std::unique_ptr<Checker>> checkers_of_workload(const fs::path& run) 
   if (!plan) return {};
   if (has_own_workload(*plan)) return make_own_workload_checkers(*plan);
   const auto workload = make_workload(*plan);
-  if (!workload.ok()) return {};  // Ignored: parse_plan took it.
+  if (!workload.ok()) return {};  // Ignored: only a node's program knows it.
+  if (plan->maelstrom && was_simulated(run)) return those_that_ran(run, make_checkers(**workload, *plan));
   return make_checkers(**workload, *plan);
 }
 

@@ -198,6 +198,7 @@ int follow_up_program_failure(const SimCommandOptions& options, std::uint64_t se
 int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan& made) {
   campaign::CampaignOptions run;
   run.plan = made.plan;
+  run.plan.seed = run.seed();
   run.plan_given = made.given;
   run.store = options.no_store ? "" : options.store.value_or("store");
   run.argv = options.argv;
@@ -207,8 +208,8 @@ int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan
         "a plan with the section maelstrom runs one --seed. Repeat it with `ordeal experiment`, or search "
         "and "
         "shrink with --bin");
-  const Result<std::string> prepared = status.ok() ? campaign::prepare_program(run.plan, "") : status.error();
-  if (!prepared.ok()) return exit_with("sim", prepared.error(), Stage::kNoRun);
+  if (status.ok()) status = campaign::prepare_program(run.plan);
+  if (!status.ok()) return exit_with("sim", status, Stage::kNoRun);
   const Result<campaign::ProgramResult> result = campaign::run_program(run);
   if (!result.ok()) return sim_failed(result.error());
   const report::VerdictRecord& verdict = result->run.verdict;

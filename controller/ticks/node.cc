@@ -44,7 +44,9 @@ std::string action_words(const Value& line) {
   };
   if (line.find("measure") != nullptr) return "measures " + text(line.find("measure"));
   if (line.find("sync") != nullptr) return "syncs";
-  if (line.find("write") != nullptr) return "writes " + text(line.find("write"));
+  if (line.find("write") != nullptr)
+    return (line.find("value") != nullptr && line.find("value")->is_nil() ? "deletes " : "writes ") +
+           text(line.find("write"));
   const Value* body = line.find("body");
   return fmt::format("sends {} to {}", text(body != nullptr ? body->find("type") : nullptr),
                      text(line.find("dest")));

@@ -138,7 +138,9 @@ void check_operation(const YamlNode& node, const std::string& path, const Step& 
 Schedule read_schedule(const YamlNode& root, const OwnParts& own) {
   if (!root.is_map() || root.at("version").text != "1") yaml::fail(root, "a schedule needs `version: 1`");
   if (root.find("maelstrom") != nullptr)
-    yaml::fail(root, "this plan is for real time. Run it with `ordeal maelstrom test --plan`");
+    yaml::fail(root,
+               "this plan is not a schedule. Remove --bin, or run it in real time with `ordeal maelstrom "
+               "test --plan`");
   Schedule schedule;
   Setup& setup = schedule.setup;
   setup.own = own;

@@ -53,7 +53,8 @@ class ExperimentWork {
   [[nodiscard]] Status prepare() {
     for (Runner& runner : runners_) {
       const bool simulates = runner.environment() == kSimulator;
-      if (options_.judge ? !(options_.merged && simulates) : runner.missing().empty() && !simulates) continue;
+      if (options_.judge ? !(repeats_examples() && simulates) : runner.missing().empty() && !simulates)
+        continue;
       const Status prepared = runner.prepare();
       if (prepared.ok()) continue;
       const bool could_simulate = &runner != &runners_.front();
@@ -75,7 +76,7 @@ class ExperimentWork {
     if (options_.dry_run) print_plans();
     for (Runner& runner : runners_) {
       for (const std::string& note : runner.damaged()) observer_.say("  note: " + note);
-      if (options_.merged && runner.missing().empty()) {
+      if (repeats_examples() && runner.missing().empty()) {
         if (const Status stored = runner.store_examples(); !stored.ok()) return stored.error();
       }
       if (options_.judge || campaign::interrupted()) continue;
@@ -96,6 +97,13 @@ class ExperimentWork {
   }
 
  private:
+  /// A shard may come from someone else, so a merge never starts the program that its record names.
+  [[nodiscard]] bool repeats_examples() const {
+    return options_.merged && std::ranges::none_of(experiment_.plans, [](const Variant& one) {
+             return one.plan.maelstrom.has_value();
+           });
+  }
+
   void add_runner(const env::Place* place, std::string_view environment) {
     const std::uint32_t planned = experiment_.rounds_in(environment);
     if (planned == 0 ||

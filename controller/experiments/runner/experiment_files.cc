@@ -60,7 +60,7 @@ class PlanMaker {
   Result<CompletedPlan> complete_program_plan(Plan plan, const std::string& beside) {
     if (const Status fits = campaign::fit_program_plan(plan, beside); !fits.ok()) return fits.error();
     std::string& known = identities_[{plan.maelstrom->bin, {}}];
-    const Result<std::string> identity = known.empty() ? campaign::prepare_program(plan, file_) : known;
+    const Result<std::string> identity = known.empty() ? campaign::program_identity(plan, file_) : known;
     if (!identity.ok()) return identity.error();
     known = *identity;
     return CompletedPlan{plan, nullptr, known};

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <set>
 #include <system_error>
 #include <thread>
 
@@ -129,6 +130,7 @@ double Runner::estimate_seconds(const std::vector<RunKey>& runs) const {
 
 Status Runner::prepare() {
   prepared_.clear();
+  std::set<std::string> programs;
   for (std::size_t plan = 0; plan < experiment_.plans.size(); ++plan) {
     campaign::CampaignOptions& options = prepared_.emplace_back();
     options.plan = experiment_.plans[plan].plan;
@@ -137,10 +139,13 @@ Status Runner::prepare() {
     options.system = experiment_.plans[plan].system;
     options.place = options_.place;
     options.argv = options_.argv;
-    if (options.plan.maelstrom) continue;  // It was checked when the experiment was read.
     // An invariant would end a simulated run at a violation that clients cannot see yet.
     options.for_real_nodes = true;
-    if (const Status fits = campaign::prepare_campaign(options); !fits.ok()) {
+    const std::optional<MaelstromPlan>& own = options.plan.maelstrom;
+    if (own && !programs.insert(own->bin).second) continue;
+    if (const Status fits =
+            own ? campaign::prepare_program(options.plan) : campaign::prepare_campaign(options);
+        !fits.ok()) {
       return Error{fits.error().code,
                    fmt::format("cannot run {} in the environment {}: {}", plan_words(experiment_, plan),
                                environment_, fits.error().message)};

@@ -3,12 +3,12 @@ version: 1
 name: shards
 nodes: 3
 time_limit: 8s
-load: {concurrency: 12, rate: 200}
+load: {concurrency: 31, rate: 400}
 client: {operation_timeout: 1s}
 maelstrom:
   bin: ./node
   workload: lin-kv
-  latency: 2ms
+  latency: 5ms
   strict: true
   node_names: [n1, n2, n3]
 expect: {operations: 10}

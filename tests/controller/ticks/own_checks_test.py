@@ -74,6 +74,13 @@ class OwnWorkload(NodeTest):
         self.sim("--plan small.yaml", 0)
         self.ordeal("sim", "--plan", "plan.yaml", code=0)
 
+    def test_a_stored_run_keeps_its_verdict_when_it_is_checked_again(self):
+        for code, size in (0, "len(self.items)"), (1, "-1"):
+            self.stack(CHECK, "len(self.items)", size)
+            for words in ["--plan", "plan.yaml"], ["--bin", ".", "--workload", "stack", "--nodes", 1]:
+                self.ordeal("sim", *words, code=code)
+                self.ordeal("check", "store/latest", code=code)
+
     def test_a_check_sees_the_final_operations(self):
         self.stack(CHECK, "len(self.items)", "-1")
         self.assertIn("A size is negative", self.sim("--workload stack --nodes 1", 1))
@@ -118,10 +125,10 @@ TWO = "nodes: 2, time_limit: 2s, load: {rate: 20}, maelstrom: {bin: ., workload:
 
 
 class Experiments(NodeTest):
-    def experiment(self, checks, code, plan=TWO, more=""):
+    def experiment(self, checks, code, plan=TWO, more="", *flags):
         (self.folder / "question.yaml").write_text(
             "version: 1\nname: q\nquestion: Is it so?\nruns: 6\nplan: {%s}\nchecks: [%s]\n%s" % (plan, checks, more))
-        return self.ordeal("experiment", "question.yaml", "--jobs", 1, code=code)
+        return self.ordeal("experiment", "question.yaml", "--jobs", 1, *flags, code=code)
 
     def test_the_guides_failure_detector(self):
         self.write("")
@@ -150,6 +157,14 @@ class Experiments(NodeTest):
             self.assertTrue(min(served) < 0.5 and max(served) > 1.6, fault)
         self.ordeal("player", "store/latest", "--from", 1, code=0)
         self.ordeal("check", "store/latest", code=0)
+
+    def test_a_merge_does_not_start_the_program(self):
+        self.write(RELAY)
+        self.experiment("{measure: p50, most: 25ms}", 0, TWO, "", "--shard", "1/2", "--store", "store/a")
+        self.experiment("{measure: p50, most: 25ms}", 0, TWO, "", "--shard", "2/2", "--store", "store/b")
+        (self.folder / "main.py").write_text("open('started', 'w')")
+        self.assertIn("supported", self.ordeal("merge", "store/a", "store/b", "--store", "store/all", code=0))
+        self.assertFalse((self.folder / "started").exists())
 
     def test_what_would_falsify_a_measure_is_refused(self):
         check = "{measure: own, name: number, most: 5}"
