@@ -3,12 +3,11 @@ version: 1
 name: shards
 nodes: 3
 time_limit: 8s
-load: {concurrency: 31, rate: 400}
+load: {concurrency: 40, rate: 800}
 client: {operation_timeout: 1s}
 maelstrom:
   bin: ./node
   workload: lin-kv
-  latency: 5ms
   strict: true
   node_names: [n1, n2, n3]
 expect: {operations: 10}
