@@ -4,11 +4,11 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
-#include "controller/campaign/program_run.h"
 #include "controller/cli/brief_text.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/terminal.h"
+#include "controller/experiments/runner/program_run.h"
 #include "controller/report/encode.h"
 #include "controller/store/store.h"
 #include "controller/ticks/explain.h"
@@ -202,15 +202,15 @@ int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan
   run.plan_given = made.given;
   run.store = options.no_store ? "" : options.store.value_or("store");
   run.argv = options.argv;
-  Status status = campaign::fit_program_plan(run.plan, options.plan.plan_file);
+  Status status = experiments::fit_program_plan(run.plan, options.plan.plan_file);
   if (options.seeds || options.campaigns || options.shrink)
     status = invalid_argument(
         "a plan with the section maelstrom runs one --seed. Repeat it with `ordeal experiment`, or search "
         "and "
         "shrink with --bin");
-  if (status.ok()) status = campaign::prepare_program(run.plan);
+  if (status.ok()) status = experiments::prepare_program(run.plan);
   if (!status.ok()) return exit_with("sim", status, Stage::kNoRun);
-  const Result<campaign::ProgramResult> result = campaign::run_program(run);
+  const Result<experiments::ProgramResult> result = experiments::run_program(run);
   if (!result.ok()) return sim_failed(result.error());
   const report::VerdictRecord& verdict = result->run.verdict;
   fmt::print("seed {}: {} of virtual time\n  {}\n", run.seed(), to_text(result->run.info.phases.back().to),

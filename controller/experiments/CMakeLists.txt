@@ -5,10 +5,10 @@ ordeal_library(experiments
   PRIVATE_DEPS ordeal::formats ordeal::verdict)
 
 ordeal_library(experiment_runner
-  HEADERS runner/claim_folder.h runner/experiment_files.h runner/result_folder.h runner/runner.h
-  SOURCES runner/claim_folder.cc runner/experiment_files.cc runner/result_folder.cc runner/runner.cc
+  HEADERS runner/claim_folder.h runner/experiment_files.h runner/program_run.h runner/result_folder.h runner/runner.h
+  SOURCES runner/claim_folder.cc runner/experiment_files.cc runner/program_run.cc runner/result_folder.cc runner/runner.cc
   DEPS ordeal::campaign ordeal::experiment_pages ordeal::experiments
-  PRIVATE_DEPS Threads::Threads)
+  PRIVATE_DEPS ordeal::ticks Threads::Threads)
 
 ordeal_library(experiment_batch
   HEADERS batch/batch.h

@@ -132,26 +132,13 @@ Words filters_of(const MeasureKind& kind) {
   return {};
 }
 
-bool names_percentile(const Tree& name) {
-  return name.text.starts_with('p') && name.text.find_first_of("0123456789") == 1;
-}
-
-void read_statistic(const Tree* of, Measure& measure) {
-  const Words names = {"mean", "min", "max", "sum", "last"};
-  if (of != nullptr && names_percentile(*of)) {
-    measure.percentile = value_or_fail(percentile_measure(of->text), *of, "of").percentile;
-  } else {
-    measure.statistic = names[of != nullptr ? choice_of(*of, names) : 0];
-  }
-}
-
 Measure read_measure(const Tree& tree, bool control) {
   const std::string_view what = control ? "a control" : "a check";
   Words names;
   for (const MeasureKind& kind : measure_kinds()) names.push_back(kind.name);
   members_of(tree, what);
   const Tree& name = required(tree, "measure", what);
-  const bool is_percentile = names_percentile(name) && std::ranges::count(names, name.text) == 0;
+  const bool is_percentile = is_percentile_name(name.text) && std::ranges::count(names, name.text) == 0;
   Measure measure = is_percentile ? value_or_fail(percentile_measure(name.text), name, "measure")
                                   : Measure{&measure_kinds()[choice_of(name, names)]};
   Words keys = filters_of(*measure.kind);
@@ -172,8 +159,7 @@ Measure read_measure(const Tree& tree, bool control) {
   if (measure.kind->name == "count") measure.counter = text_of(required(tree, "counter", what));
   if (measure.kind->source != Source::kSamples) return measure;
   measure.counter = text_of(required(tree, "name", what));
-  read_statistic(tree.find("of"), measure);
-  return measure;
+  return value_or_fail(with_statistic(measure, optional_text(tree, "of")), tree, "of");
 }
 
 std::vector<Tree> changes_of(const Tree& rule, std::string_view key) {
@@ -586,14 +572,6 @@ class Expander {
 };
 
 }  // namespace
-
-std::string_view to_text(Answer answer) {
-  return Words{"supported", "refuted", "depends", "inconclusive", "void"}[static_cast<std::size_t>(answer)];
-}
-
-std::string Cell::label() const {
-  return fmt::format("{}", fmt::join(levels, ", "));
-}
 
 Result<Experiment> parse_experiment(std::string_view text, const std::string& file,
                                     const Surroundings& surroundings) {

@@ -335,6 +335,23 @@ std::span<const MeasureKind> measure_kinds() {
   return kMeasureKinds;
 }
 
+bool is_percentile_name(std::string_view name) {
+  return name.starts_with('p') && name.find_first_of("0123456789") == 1;
+}
+
+Result<Measure> with_statistic(Measure measure, const std::string& name) {
+  if (is_percentile_name(name)) {
+    Result<Measure> parsed = percentile_measure(name);
+    if (!parsed.ok()) return parsed;
+    measure.percentile = parsed->percentile;
+    return measure;
+  }
+  measure.statistic = name.empty() ? "mean" : name;
+  if (passes(std::vector<std::string>{"mean", "min", "max", "sum", "last"}, measure.statistic))
+    return measure;
+  return invalid_argument("write mean, min, max, sum, last, or a percentile such as p95");
+}
+
 Result<Measure> percentile_measure(std::string_view name) {
   static constexpr MeasureKind kPercentile = {"p", "latency", Unit::kTime, Source::kOperations,
                                               take_quantile<0>};

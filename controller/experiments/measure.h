@@ -56,8 +56,11 @@ struct Measure {
   [[nodiscard]] std::string key() const;
 };
 
+[[nodiscard]] bool is_percentile_name(std::string_view name);
 /// The latency at a percentile such as "p95" or "p99.9".
 [[nodiscard]] Result<Measure> percentile_measure(std::string_view name);
+/// For a measure of the nodes' own. `name` is such as "max" or "p95". Empty stands for the mean.
+[[nodiscard]] Result<Measure> with_statistic(Measure measure, const std::string& name);
 
 /// Why no run of this plan can give the measure. Empty: it can. Requires: check_plan accepts the plan.
 [[nodiscard]] std::string why_unmeasurable(const Measure& measure, const Plan& plan, bool simulated);

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <set>
 
@@ -145,11 +146,19 @@ std::string span_words(double low, double high, Unit unit) {
   return from == to ? from : from + " to " + to;
 }
 
+std::string_view to_text(Answer answer) {
+  return std::array{"supported", "refuted", "depends", "inconclusive", "void"}.at(
+      static_cast<std::size_t>(answer));
+}
+
+std::string Cell::label() const {
+  return fmt::format("{}", fmt::join(levels, ", "));
+}
+
 std::string measure_words(const Rule& rule) {
   if (!rule.label.empty()) return rule.label;
   const Measure& measure = rule.measure;
-  std::string words =
-      (measure.statistic.empty() ? "" : measure.statistic + " ") + std::string(measure.kind->noun);
+  std::string words = measure.statistic.empty() ? std::string(measure.kind->noun) : measure.statistic;
   if (measure.percentile > 0) words = fmt::format("p{} {}", measure.percentile, words);
   if (!measure.counter.empty()) words += " of " + measure.counter;
   if (!measure.checker.empty()) words += " found by the checker " + measure.checker;

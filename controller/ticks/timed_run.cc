@@ -270,12 +270,8 @@ Result<TimedRun> run_timed(const Plan& plan, const ProgramFile& file, const Time
     run.findings.push_back(checker->check(history, budget));
   if (!file.own.invariants.empty()) run.findings.push_back(file.own.check_invariants(plan, tape));
   if (run.findings.empty()) run.findings.push_back({"protocol", Verdict::kValid, "no node broke it", {}, {}});
-  if (operations->ran_out && name != kNoWorkload)
-    run.summary.vacuous.emplace_back("operations-ran-out",
-                                     "the workload program printed too few operations. Print ORDEAL_COUNT");
-  if (const Op* op = find_unserved(finals, run.history))
-    run.summary.vacuous.emplace_back(VacuousReason::kFinalReadsUnanswered,
-                                     fmt::format("no node served the final {}", terminal_text(op->f)));
+  run.ran_out = operations->ran_out && name != kNoWorkload;
+  if (const Op* op = find_unserved(finals, run.history)) run.unserved_final = terminal_text(op->f);
   return run;
 }
 

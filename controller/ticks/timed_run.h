@@ -18,6 +18,8 @@ struct TimedRun {
   std::vector<NodeSample> samples;
   std::string journal;              ///< docs/formats/messages.md
   std::optional<Violation> broken;  ///< it has cut the run short
+  bool ran_out = false;             ///< the user's workload had too few operations
+  std::string unserved_final;       ///< the name of one of its final operations; empty: all were served
 };
 
 struct TimedOptions {

@@ -105,6 +105,16 @@ void judge_expectations(const Plan& plan, RunSummary& summary) {
   judge_counts(expected, *counts, summary.healed, summary.vacuous);
 }
 
+void judge_own_workload(bool ran_out, const std::string& unserved_final,
+                        std::vector<VacuousReason>& vacuous) {
+  if (ran_out)
+    vacuous.emplace_back("final-operations-unsent",
+                         "the workload program's operations ran out before the load ended. It must print "
+                         "ORDEAL_COUNT operations");
+  if (!unserved_final.empty())
+    vacuous.emplace_back(VacuousReason::kFinalReadsUnanswered, "no node served the final " + unserved_final);
+}
+
 void judge_maelstrom_load(const Plan& plan, const MaelstromEvidence& evidence,
                           std::vector<VacuousReason>& vacuous) {
   if (evidence.broke_off) return vacuous.clear();

@@ -12,6 +12,8 @@ using RunVerdict = report::RunVerdict;
 // expectations.cc
 /// Turns the summary's counts into reasons why the run is vacuous. A second call adds nothing.
 void judge_expectations(const Plan& plan, RunSummary& summary);
+/// For a node's own workload. `unserved_final` names a final operation that never succeeded, or is empty.
+void judge_own_workload(bool ran_out, const std::string& unserved_final, std::vector<VacuousReason>& vacuous);
 void judge_maelstrom_load(const Plan& plan, const MaelstromEvidence& evidence,
                           std::vector<VacuousReason>& vacuous);
 

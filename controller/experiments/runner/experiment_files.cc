@@ -1,8 +1,8 @@
 #include "controller/experiments/runner/experiment_files.h"
 
 #include "controller/campaign/make_plan.h"
-#include "controller/campaign/program_run.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/runner/result_folder.h"
 #include "controller/plan/system_kind.h"
 #include "controller/store/document.h"
@@ -58,9 +58,9 @@ class PlanMaker {
 
  private:
   Result<CompletedPlan> complete_program_plan(Plan plan, const std::string& beside) {
-    if (const Status fits = campaign::fit_program_plan(plan, beside); !fits.ok()) return fits.error();
+    if (const Status fits = fit_program_plan(plan, beside); !fits.ok()) return fits.error();
     std::string& known = identities_[{plan.maelstrom->bin, {}}];
-    const Result<std::string> identity = known.empty() ? campaign::program_identity(plan, file_) : known;
+    const Result<std::string> identity = known.empty() ? program_identity(plan, file_) : known;
     if (!identity.ok()) return identity.error();
     known = *identity;
     return CompletedPlan{plan, nullptr, known};

@@ -1,7 +1,7 @@
 #include "controller/experiments/runner/runner.h"
 
 #include "controller/campaign/interrupt.h"
-#include "controller/campaign/program_run.h"
+#include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/words.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
@@ -81,7 +81,7 @@ RunRecord record_of(const Variant& plan, const campaign::RunResult& result,
 
 Result<campaign::RunResult> run_own_nodes(const campaign::CampaignOptions& options,
                                           std::vector<NodeSample>& samples) {
-  Result<campaign::ProgramResult> result = campaign::run_program(options);
+  Result<ProgramResult> result = run_program(options);
   if (!result.ok()) return result.error();
   // To replace such a run with another seed would hide the bug.
   if (!result->broken.empty()) return invalid_argument(result->broken);
@@ -143,8 +143,7 @@ Status Runner::prepare() {
     options.for_real_nodes = true;
     const std::optional<MaelstromPlan>& own = options.plan.maelstrom;
     if (own && !programs.insert(own->bin).second) continue;
-    if (const Status fits =
-            own ? campaign::prepare_program(options.plan) : campaign::prepare_campaign(options);
+    if (const Status fits = own ? prepare_program(options.plan) : campaign::prepare_campaign(options);
         !fits.ok()) {
       return Error{fits.error().code,
                    fmt::format("cannot run {} in the environment {}: {}", plan_words(experiment_, plan),

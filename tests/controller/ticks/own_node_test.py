@@ -144,7 +144,7 @@ class Disk(NodeTest):
     def test_a_crash_can_come_between_two_writes(self):
         self.write(REGISTER.replace("self.write(", 'self.write("value", None); self.write('))
         out = self.sim("--nodes 1 --nemesis kill --seeds 1..200 --shrink small.yaml", 1)
-        self.assertIn("crashes after 1 line", out)
+        self.assertIn("n1 deletes value, and crashes before it writes value, syncs", out)
 
     def test_a_search_without_kill_says_so(self):
         self.write(REGISTER)

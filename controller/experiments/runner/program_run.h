@@ -4,7 +4,7 @@
 #include "controller/campaign/campaign.h"
 #include "controller/run/samples.h"
 
-namespace ordeal::campaign {
+namespace ordeal::experiments {
 
 /// Checks the plan for virtual time. Makes its `bin` absolute, which is looked up beside the file `beside`
 /// first, and calls the nodes n1, n2 and so on unless it names them. Runs nothing.
@@ -19,12 +19,12 @@ namespace ordeal::campaign {
 [[nodiscard]] Status prepare_program(const Plan& plan);
 
 struct ProgramResult {
-  RunResult run;
+  campaign::RunResult run;
   std::vector<NodeSample> samples;
   std::string broken;  ///< what cut the run short, so that it measures nothing; empty: nothing did
 };
 /// It may be called from several threads at once. The seed 1 runs twice, to check that it repeats.
 /// Requires: the plan has a seed.
-[[nodiscard]] Result<ProgramResult> run_program(const CampaignOptions& options);
+[[nodiscard]] Result<ProgramResult> run_program(const campaign::CampaignOptions& options);
 
-}  // namespace ordeal::campaign
+}  // namespace ordeal::experiments

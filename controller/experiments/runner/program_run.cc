@@ -1,4 +1,4 @@
-#include "controller/campaign/program_run.h"
+#include "controller/experiments/runner/program_run.h"
 
 #include "checkers/formats/json_text.h"
 #include "controller/campaign/finish.h"
@@ -15,7 +15,7 @@
 
 #include <cstdlib>
 
-namespace ordeal::campaign {
+namespace ordeal::experiments {
 namespace {
 
 constexpr const char* kSamplesFile = "measures.jsonl";
@@ -46,7 +46,7 @@ Status check_virtual_settings(const Plan& plan) {
   return problem ? invalid_argument(fmt::format("{} {}", problem->path, problem->message)) : Status();
 }
 
-Status write_program_run(const report::RunDirectory& folder, const CampaignOptions& options,
+Status write_program_run(const report::RunDirectory& folder, const campaign::CampaignOptions& options,
                          const ticks::TimedRun& run, report::ReportInput& input) {
   std::string samples;
   for (const NodeSample& sample : run.samples) {
@@ -56,7 +56,7 @@ Status write_program_run(const report::RunDirectory& folder, const CampaignOptio
                                      {"value", sample.value}}) +
                "\n";
   }
-  Status status = write_simulated_inputs(folder, options, run.history, input);
+  Status status = campaign::write_simulated_inputs(folder, options, run.history, input);
   if (status.ok())
     status = os::replace_file(folder.path() / report::file_names::kMessages, run.journal, os::Durable::kNo);
   if (status.ok() && !samples.empty())
@@ -103,7 +103,7 @@ Result<std::string> program_identity(const Plan& plan, const std::string& beside
   });
 }
 
-Result<ProgramResult> run_program(const CampaignOptions& options) {
+Result<ProgramResult> run_program(const campaign::CampaignOptions& options) {
   const Plan& plan = options.plan;
   const Result<ticks::ProgramFile> file = ticks::read_program(plan.maelstrom->bin, plan.maelstrom->args);
   if (!file.ok()) return file.error();
@@ -112,7 +112,7 @@ Result<ProgramResult> run_program(const CampaignOptions& options) {
   });
   if (!run.ok()) return run.error();
   report::ReportInput input;
-  input.info = describe_simulated(options);
+  input.info = campaign::describe_simulated(options);
   input.info.protocol = std::filesystem::path(plan.maelstrom->bin).filename();
   input.info.node_names = maelstrom_node_names(plan);
   input.info.counts = run->counts;
@@ -121,6 +121,7 @@ Result<ProgramResult> run_program(const CampaignOptions& options) {
   input.summary = run->summary;
   input.is_simulated = true;
   verdict::judge_expectations(plan, input.summary);
+  verdict::judge_own_workload(run->ran_out, run->unserved_final, input.summary.vacuous);
   const std::string broken = run->broken ? run->broken->text : "";
   if (run->broken) input.findings = {ticks::finding_of(*run->broken)};
   std::optional<report::RunDirectory> folder;
@@ -131,11 +132,11 @@ Result<ProgramResult> run_program(const CampaignOptions& options) {
         !written.ok())
       return written.error();
   }
-  verdict::Decision decision = decide_run(&plan, input);
-  Result<RunResult> result = finish_run(std::move(input), std::move(decision),
-                                        {.directory = folder ? &*folder : nullptr, .player = {&plan}});
+  verdict::Decision decision = campaign::decide_run(&plan, input);
+  Result<campaign::RunResult> result = campaign::finish_run(
+      std::move(input), std::move(decision), {.directory = folder ? &*folder : nullptr, .player = {&plan}});
   if (!result.ok()) return result.error();
   return ProgramResult{*std::move(result), std::move(run->samples), broken};
 }
 
-}  // namespace ordeal::campaign
+}  // namespace ordeal::experiments
