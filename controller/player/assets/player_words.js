@@ -28,7 +28,7 @@ function outcomeText(completed) {
 }
 
 /** The keys whose values a change of a node's disk has set. */
-/** @param {Change<"disk" | "unsynced">} change */
+/** @param {EventOf<"disk"> | EventOf<"unsynced">} change */
 function writtenKeys({ value, before }) {
   const known = new Map(before?.value[0]);
   const keys = value[0].filter(([key, text]) => known.get(key) !== text).map(([key]) => key);

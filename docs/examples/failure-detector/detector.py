@@ -1,7 +1,7 @@
 """Suspects its peer after a silence of as many seconds as its argument says. It needs lessons/node.py."""
 import sys
 
-from node import Body, Node
+from node import Body, Node  # type: ignore[attr-defined]
 
 
 class Detector(Node):

@@ -60,7 +60,8 @@ class OwnWorkload(NodeTest):
     def stack(self, checks, old="", new="", more=""):
         self.write(STACK.replace(old, new))
         (self.folder / "program.yaml").write_text(
-            "run: python3 -B main.py\nworkloads: {stack: {generate: [python3, ops.py], %s}}\n%s" % (checks, more))
+            "run: python3 -B main.py\n"
+            "workloads: {stack: {generate: [python3, ops.py], %s}}\n%s" % (checks, more))
         for name, text in (PROGRAMS | {"plan.yaml": PLAN}).items():
             (self.folder / name).write_text(text)
 
@@ -127,7 +128,8 @@ TWO = "nodes: 2, time_limit: 2s, load: {rate: 20}, maelstrom: {bin: ., workload:
 class Experiments(NodeTest):
     def experiment(self, checks, code, plan=TWO, more="", *flags):
         (self.folder / "question.yaml").write_text(
-            "version: 1\nname: q\nquestion: Is it so?\nruns: 6\nplan: {%s}\nchecks: [%s]\n%s" % (plan, checks, more))
+            f"version: 1\nname: q\nquestion: Is it so?\nruns: 6\nplan: {{{plan}}}\n"
+            f"checks: [{checks}]\n{more}")
         return self.ordeal("experiment", "question.yaml", "--jobs", 1, *flags, code=code)
 
     def test_the_guides_failure_detector(self):
@@ -139,7 +141,7 @@ class Experiments(NodeTest):
         self.write(RELAY)
         exact = [("p50", "25ms"), ("p100", "25ms"), ("own, name: number, of: max", 2), ("invalid", 0),
                  ("own, name: number, of: p1", 1), ("own, name: number, node: n2, from: 1s", 2)]
-        checks = ", ".join("{measure: %s, least: %s, most: %s}" % (name, value, value) for name, value in exact)
+        checks = ", ".join("{measure: %s, least: %s, most: %s}" % (name, it, it) for name, it in exact)
         self.experiment(checks + ", {measure: messages, least: 40, most: 120}", 0)
         self.write(RELAY.replace("0.005", "0.006"))
         self.assertIn("26", self.experiment(checks + ", {measure: messages, least: 40, most: 120}", 1))
@@ -149,8 +151,10 @@ class Experiments(NodeTest):
         # Only a kill or a pause excuses an echo that is never answered.
         for fault, code in ("kill", 0), ("partition, shape: isolate-one", 1), ("pause", 0):
             (self.folder / "plan.yaml").write_text("{version: 1, %s, faults: {events: [%s]}}" % (
-                TWO.replace("rate: 20", "rate: 100, mode: open"), "{at: 500ms, for: 1s, target: n2, fault: %s}" % fault))
-            self.assertRegex(self.ordeal("sim", "--plan", "plan.yaml", code=code), r"number: \d+ values from 1 to 2")
+                TWO.replace("rate: 20", "rate: 100, mode: open"),
+                "{at: 500ms, for: 1s, target: n2, fault: %s}" % fault))
+            out = self.ordeal("sim", "--plan", "plan.yaml", code=code)
+            self.assertRegex(out, r"number: \d+ values from 1 to 2")
             history = map(json.loads, (self.folder / "store/latest/history.jsonl").read_text().splitlines())
             served = [op["time"] / 1e9 for op in history if op["type"] == "ok"]
             self.assertEqual([time for time in served if 0.52 < time < 1.5], [], fault)
@@ -177,7 +181,8 @@ class Experiments(NodeTest):
         self.write(RELAY)
         self.assertIn("no node reported it", self.experiment(check.replace("number", "numbr"), 2))
         for plan, more, told in [(TWO + ", sim: {delay: [1ms, 2ms]}", "", "maelstrom.latency"),
-                                 (TWO + ", faults: {random: {kinds: [clock], targets: [one]}}", "", "support only"),
+                                 (TWO + ", faults: {random: {kinds: [clock], targets: [one]}}", "",
+                                  "support only"),
                                  (TWO.replace("echo", "ecko"), "", "'ecko'"),
                                  (TWO.replace("bin: .", "bin: absent"), "", "does not exist"),
                                  (TWO, "environments: [real]", "[sim]"),
