@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <csignal>
 #include <cstdlib>
 #include <sstream>
@@ -25,6 +26,31 @@ namespace {
 
 constexpr std::size_t kLogBytesKept = 8000;
 constexpr std::int64_t kTimerMsMax = 1'000'000'000;
+constexpr std::size_t kKeysShown = 12;
+
+/// Keeps both ends of a long value, since a log grows at its end.
+std::string stored_words(const Value& value) {
+  constexpr std::size_t kEndBytes = 70;
+  std::string text = value.is_nil() ? "deleted" : print_json(value);
+  std::erase(text, '"');
+  if (text.size() > 2 * kEndBytes) text.replace(kEndBytes, text.size() - 2 * kEndBytes, " … ");
+  return text;
+}
+
+std::string action_words(const Value& line) {
+  const auto text = [](const Value* value) {
+    return value != nullptr && value->as_string() != nullptr ? terminal_text(*value->as_string(), 40)
+                                                             : "something";
+  };
+  if (line.find("measure") != nullptr) return "measures " + text(line.find("measure"));
+  if (line.find("sync") != nullptr) return "syncs";
+  if (line.find("write") != nullptr)
+    return (line.find("value") != nullptr && line.find("value")->is_nil() ? "deletes " : "writes ") +
+           text(line.find("write"));
+  const Value* body = line.find("body");
+  return fmt::format("sends {} to {}", text(body != nullptr ? body->find("type") : nullptr),
+                     text(line.find("dest")));
+}
 
 }  // namespace
 
@@ -39,6 +65,17 @@ std::string quote_log(std::string_view log) {
   constexpr std::size_t kBytesMax = 800;
   if (log.empty()) return "";
   return fmt::format("\nIts log ends with:\n{}", log.substr(log.size() - std::min(log.size(), kBytesMax)));
+}
+
+Finding finding_of(const Violation& violation) {
+  if (violation.kind == kEventLimit) return {violation.kind, Verdict::kUnknown, violation.text, {}, {}};
+  const std::string summary = violation.text.substr(0, violation.text.find('\n'));
+  return {violation.kind, Verdict::kInvalid, violation.text, {}, {}, summary, violation.kind};
+}
+
+Violation sent_to_nobody(const std::string& from, const std::string& dest) {
+  return {"protocol", fmt::format("{} sent a message to '{}', which is not a node, a service or a client.",
+                                  from, terminal_text(dest))};
 }
 
 Node::~Node() {
@@ -77,9 +114,12 @@ void Node::make_durable(std::size_t count) {
 
 std::vector<std::string> Node::crash(std::size_t kept) {
   make_durable(std::min(kept, writes_.size()));
-  std::vector<std::string> lost = view().unsynced;
-  writes_.clear();
   view_ = {};
+  std::vector<std::string> lost;
+  for (const auto& [key, value] : std::exchange(writes_, {})) {
+    if (std::ranges::count(lost, key) == 0) lost.push_back(key);
+    if (debug_) view_.lost[key] = stored_words(value);
+  }
   lines_left_ = SIZE_MAX;
   return lost;
 }
@@ -91,11 +131,29 @@ Value::Map Node::begin_life() {
   return {{"seed", static_cast<std::int64_t>(seed)}, {"disk", disk_}, {"debug", debug_}};
 }
 
+void Node::start_life(Duration now, const std::vector<std::string>& names, const Value& topology,
+                      const std::function<bool(Output)>& take) {
+  const auto greet = [&](const std::string& type, std::int64_t id, Value::Map body) {
+    body["type"] = type;
+    body["msg_id"] = id;
+    Output output =
+        receive(now, print_json(Value::Map{{"src", kHostName}, {"dest", name_}, {"body", std::move(body)}}));
+    if (std::ranges::count(output.messages, kHostName, &Printed::dest) == 0 && !output.violation)
+      output.violation = {"protocol", fmt::format("{} did not reply to {} before `done`.", name_, type)};
+    return take(std::move(output));
+  };
+  Value::Map init = begin_life();
+  init["node_id"] = name_;
+  init["node_ids"] = Value::List(names.begin(), names.end());
+  if (greet("init", 1, std::move(init)) && !topology.is_nil()) greet("topology", 2, {{"topology", topology}});
+}
+
 View Node::view() const {
   View view = view_;
-  for (const auto& [key, value] : writes_) {
-    if (std::ranges::count(view.unsynced, key) == 0) view.unsynced.push_back(key);
-  }
+  for (const auto& [key, value] : writes_) view.unsynced[key] = stored_words(value);
+  for (auto entry = disk_.begin(); entry != disk_.end() && view.disk.size() < kKeysShown; ++entry)
+    view.disk[entry->first] = stored_words(entry->second);
+  if (disk_.size() > kKeysShown) view.disk["…"] = "and " + plural(disk_.size() - kKeysShown, "more key");
   std::istringstream lines(log_);
   for (std::string line; std::getline(lines, line);) {
     if (!without_blanks(line).empty()) view.log.emplace_back(without_blanks(line));
@@ -138,6 +196,9 @@ Output Node::replay(const std::string& input) {
   make_durable(syncing_);
   has_sent_ = false;
   log_.clear();
+  effects_.clear();
+  view_.actions.clear();
+  view_.prevented.clear();
   output.violation = converse(input, output);
   lines_left_ = SIZE_MAX;
   if (output.violation) {
@@ -145,7 +206,7 @@ Output Node::replay(const std::string& input) {
     view_.timer.reset();
     output.text = output.violation->kind;
   }
-  if (tape_ != nullptr) tape_->turns.push_back({name_, input, output.text});
+  if (tape_ != nullptr) tape_->turns.push_back({name_, input, output.text, effects_});
   return output;
 }
 
@@ -225,9 +286,13 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   done = members.contains("done");
   if (done) return take_done(line, members, output);
   output.text.append(line).append("\n");
+  if (debug_) (lines_left_ == 0 ? view_.prevented : view_.actions).push_back(action_words(*parsed));
   if (lines_left_ == 0) return std::nullopt;
   --lines_left_;
+  effects_.append(effects_.empty() ? "" : ",").append(line);
+  if (members.contains("measure")) return take_sample(line, members, output);
   if (members.contains("sync")) {
+    ++output.syncs;
     syncing_ = writes_.size();
     if (!has_sent_) make_durable(syncing_);
     return std::nullopt;
@@ -237,6 +302,19 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   if (key->second.as_string() == nullptr || !members.contains("value"))
     return refuse(R"(a write that is not like {"write": "key", "value": 1})", line);
   writes_.emplace_back(*key->second.as_string(), std::move(members["value"]));
+  return std::nullopt;
+}
+
+std::optional<Violation> Node::take_sample(std::string_view line, Value::Map& members, Output& output) const {
+  const std::string* name = members["measure"].as_string();
+  const Value& number = members["value"];
+  const double value = number.as_int() != nullptr      ? static_cast<double>(*number.as_int())
+                       : number.as_double() != nullptr ? *number.as_double()
+                                                       : -1;
+  if (name == nullptr || !std::isfinite(value) || value < 0)
+    return refuse(
+        R"(a measure that is not like {"measure": "name", "value": 1.5}, with a value of at least 0)", line);
+  output.samples.push_back({*name, value});
   return std::nullopt;
 }
 

@@ -49,6 +49,7 @@ struct Turn {
   bool is_silent = true;                    ///< it printed no message
   std::string timer_name = {};
   std::vector<std::string> lost_writes = {};
+  View before_crash = {};                  ///< of a step with `crash_after`, if the run is for debugging
   std::map<std::string, View> views = {};  ///< by node; empty unless the run is for debugging
 };
 
@@ -68,8 +69,16 @@ class Cluster {
   /// The program must outlive this.
   Cluster(const Program& program, const Setup& setup);
 
+  /// Those of the user's own workload, which are kept for the next world with this seed. Null for any other.
+  [[nodiscard]] std::shared_ptr<env::PrintedOperations> operations(const Setup& setup, std::uint64_t seed);
+
   Tape tape;  ///< of the latest world
   std::deque<Node> nodes;
+  Status generated;  ///< an error if the latest `operations` are empty because their program failed
+
+ private:
+  std::optional<std::uint64_t> seed_;
+  std::shared_ptr<env::PrintedOperations> operations_;
 };
 
 class World {
@@ -111,7 +120,6 @@ class World {
   Turn& begin_turn(Step step, Duration at);
   void end_turn();
   void start(Node& node);
-  void greet(Node& node, const std::string& type, Value::Map body);
   bool deliver(const Step& step);
   void take(Node& node, Output output);
   void check_operations();

@@ -1,6 +1,7 @@
 #include "controller/experiments/runner/runner.h"
 
 #include "controller/campaign/interrupt.h"
+#include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/words.h"
 #include "controller/report/faults.h"
 #include "controller/report/wording.h"
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <set>
 #include <system_error>
 #include <thread>
 
@@ -47,9 +49,10 @@ bool may_hide_violation(const report::VerdictRecord& verdict) {
          });
 }
 
-RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
+RunRecord record_of(const Variant& plan, const campaign::RunResult& result,
+                    std::span<const NodeSample> samples) {
   RunRecord record;
-  const RunMeter meter(plan.plan, result.info, result.verdict, result.history);
+  const RunMeter meter(plan.plan, result.info, result.verdict, result.history, samples);
   for (const VacuousReason& reason : result.verdict.vacuous) {
     if (record.vacuous.empty() && !is_a_measured_outage(plan, reason)) record.vacuous = reason.text;
   }
@@ -74,6 +77,16 @@ RunRecord record_of(const Variant& plan, const campaign::RunResult& result) {
                              (fault.to(result.verdict.length) - meter.load_start()).seconds(), fault.kind});
   }
   return record;
+}
+
+Result<campaign::RunResult> run_own_nodes(const campaign::CampaignOptions& options,
+                                          std::vector<NodeSample>& samples) {
+  Result<ProgramResult> result = run_program(options);
+  if (!result.ok()) return result.error();
+  // To replace such a run with another seed would hide the bug.
+  if (!result->broken.empty()) return invalid_argument(result->broken);
+  samples = std::move(result->samples);
+  return std::move(result->run);
 }
 
 /// The calling thread is one of the `count`.
@@ -117,6 +130,7 @@ double Runner::estimate_seconds(const std::vector<RunKey>& runs) const {
 
 Status Runner::prepare() {
   prepared_.clear();
+  std::set<std::string> programs;
   for (std::size_t plan = 0; plan < experiment_.plans.size(); ++plan) {
     campaign::CampaignOptions& options = prepared_.emplace_back();
     options.plan = experiment_.plans[plan].plan;
@@ -127,7 +141,10 @@ Status Runner::prepare() {
     options.argv = options_.argv;
     // An invariant would end a simulated run at a violation that clients cannot see yet.
     options.for_real_nodes = true;
-    if (const Status fits = campaign::prepare_campaign(options); !fits.ok()) {
+    const std::optional<MaelstromPlan>& own = options.plan.maelstrom;
+    if (own && !programs.insert(own->bin).second) continue;
+    if (const Status fits = own ? prepare_program(options.plan) : campaign::prepare_campaign(options);
+        !fits.ok()) {
       return Error{fits.error().code,
                    fmt::format("cannot run {} in the environment {}: {}", plan_words(experiment_, plan),
                                environment_, fits.error().message)};
@@ -140,8 +157,10 @@ Result<RunRecord> Runner::run_one(RunKey run, bool stored) const {
   campaign::CampaignOptions options = prepared_[run.plan];
   options.plan.seed = run.seed;
   options.store = stored ? folder_.store().string() : "";
-  const Result<campaign::RunResult> result = campaign::run_campaign(std::move(options));
-  if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result);
+  std::vector<NodeSample> samples;
+  const Result<campaign::RunResult> result =
+      options.plan.maelstrom ? run_own_nodes(options, samples) : campaign::run_campaign(std::move(options));
+  if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result, samples);
   const Error& error = result.ok() ? result->agreement.error() : result.error();
   return Error{error.code,
                fmt::format("seed {} of {}: {}", run.seed, plan_words(experiment_, run.plan), error.message)};
