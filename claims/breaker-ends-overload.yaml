@@ -17,8 +17,8 @@ claim:
     keeps opening.
   expect: supported
   finding: >-
-    After a stall at 60 % load, one server served {served:60 % load} of its requests behind a breaker that opens for 2
-    s, and {none} without. At 90 % load the breaker was enough in only {served.within:90 % load}.
+    After a stall at 60 % load, with a timeout of 100 ms and three attempts, one server served {served:60 % load} of its
+    requests behind a breaker that opens for 2 s, and {none} without. At 90 % load the breaker was enough in only {served.within:90 % load}.
   piloted: true
   changed: The load of 90 % was added.
 setup: >-

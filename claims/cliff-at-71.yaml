@@ -18,7 +18,7 @@ claim:
   expect: refuted
   finding: >-
     The collapse is real, but has no threshold at 71 %. With a timeout of 100 ms and three attempts, one server that
-    needs 5 ms a request collapsed within a minute in {stable.outside} at 70 % load and in {falls.within} at 71 %.
+    needs a random 5 ms on average collapsed within a minute in {stable.outside} at 70 % load and in {falls.within} at 71 %.
   piloted: true
   changed: The first version had no timeouts, so it could not collapse at any load.
 setup: >-
@@ -45,7 +45,20 @@ checks:
 controls:
   - {measure: served, to: 1s, least: 90%, label: the share of requests served in the first second}
 rival:
-  with: {client.attempt_timeout: 300ms}
+  factors:
+    load:
+      60 % load: {load.rate: 120}
+      65 % load: {load.rate: 130}
+      70 % load: {}
+      75 % load: {load.rate: 150}
+      80 % load: {load.rate: 160}
+  checks:
+    - {id: short, measure: served, from: 55s, to: 58s, least: 20%, label: the share served after 55 s with a timeout of 100 ms}
+    - {id: long, measure: served, from: 55s, to: 58s, least: 20%, with: {client.attempt_timeout: 300ms},
+       label: the share served after 55 s with a timeout of 300 ms}
+  runs: 20
   expect: refuted
   finding: >-
-    With a timeout of 300 ms, it collapsed in {stable.outside} at 70 % load and in {falls.within} at 71 %.
+    The risk rises over the range around 70 %: it collapsed in {short.outside:60 % load} at 60 % load, in
+    {short.outside:70 % load} at 70 %, and in {short.outside:80 % load} at 80 %. With a timeout of 300 ms, it collapsed in
+    {long.outside:70 % load} at 70 %, and in {long.outside:80 % load} at 80 %.

@@ -17,8 +17,8 @@ claim:
     no collapse lasts.
   expect: supported
   finding: >-
-    With a timeout of 100 ms and three attempts, one server that needs 5 ms a request collapsed at 80 % load without
-    any fault in {falls.within}. At 30 % load it served {calm}.
+    With a timeout of 100 ms and three attempts, one server that needs a random 5 ms on average collapsed at 80 % load
+    without any fault in {falls.within}. At 30 % load it served {calm}.
   piloted: true
 setup: >-
   One server handles one request at a time, in 5 ms on average, so it can answer 200 a second. It gets 160 a second at

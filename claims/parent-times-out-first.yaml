@@ -4,14 +4,13 @@ claim:
   episodes: [S2.E20]
   related: [S1b.E23]
   topic: Retries, breakers and timeouts
-  says: A caller's timeout should be less than the sum of the timeouts of the calls beneath it.
+  says: A caller loses nothing if its timeout is less than that of a single call beneath it.
   form: always
-  stance: asserts
+  stance: not-in-episode
   source: {statement: part 2}
   context: >-
-    The episode's first rule for cascading timeouts is that the parent's timeout is less than the sum of its
-    children's. It does not say whether the children have fallbacks. We count the rule as sound if following it loses
-    no request. Here the sum has one term.
+    The episode wants a parent's timeout below the sum of its children's. That is about several calls, and
+    parent-within-sum tests it.
   theory: >-
     A fallback begins when its call has timed out. A parent that gives up before that never sees the fallback's
     answer.
@@ -20,6 +19,9 @@ claim:
     A service that falls back after waiting 200 ms for a frozen dependency served {shorter} if its caller waited 150
     ms, and {longer} if it waited 300 ms.
   piloted: true
+  changed: >-
+    This was published as a correction of the episode. It is withdrawn, because a sum of one term is not the episode's
+    rule.
 setup: >-
   n1 calls n2, and n2 calls n3. n2 waits 200 ms for n3, and then answers without it. n1 waits 150 ms for n2. n3 is
   frozen.

@@ -3,14 +3,13 @@ name: retries-make-collapse-certain
 claim:
   episodes: [S1b.E06]
   topic: Retries, breakers and timeouts
-  says: The chance of a cascade follows from the retry rate and the timeout alone.
+  says: Retries that wait for the timeout cannot cause a cascade.
   form: always
-  stance: asserts
+  stance: not-in-episode
   source: {statement: part 1}
   context: >-
-    The episode gives P(cascade) = 1 - 1 / (retry rate x timeout), and blames retries that come sooner than the timeout.
-    Ordeal retries only after a timeout. With the rate read as one over the interval, the formula then gives 0. The
-    episode does not name a number of tries, so three is our choice.
+    The episode blames retries that come sooner than the timeout, which retries-before-timeout tests. Its formula gives
+    0 for those that wait, but it does not call them safe.
   theory: >-
     While requests time out, each is sent three times. At 40 requests a second, that makes 120 tries a second. The
     server can answer 200, so it catches up. At 120 requests a second, it makes 360 tries, so the backlog keeps growing
@@ -18,13 +17,12 @@ claim:
     capacity.
   expect: refuted
   finding: >-
-    The formula lacks the load. For three attempts that each follow a timeout of 100 ms, it predicts no cascade. Yet
-    after a stall of 1 s, a server that needs 5 ms a request served {heavy} at 60 % load and {light} at 20 %. Retries
-    before the timeout were not tested.
+    With three attempts that each follow a timeout of 100 ms, a server that needs a random 5 ms on average served
+    {heavy} after a stall of 1 s at 60 % load, and {light} at 20 %.
   piloted: true
   changed: >-
-    The first version tested whether a collapse is certain at any load, which is not what the formula says for these
-    settings. Its name remains.
+    The first version tested whether a collapse is certain at any load, and its name remains. The second was published
+    as a correction of the episode. That is withdrawn, because it did not test the retries that the episode blames.
 setup: >-
   One server can answer 200 requests a second and gets 120. A client waits 100 ms for an answer and tries up to three
   times.

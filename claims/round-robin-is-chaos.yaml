@@ -16,8 +16,8 @@ claim:
     requests a second and can answer 25, so its queue grows without limit.
   expect: supported
   finding: >-
-    With nine equal servers at 80 % load and random request costs, round robin had {cost} the latency of picking the
-    emptiest. With equal costs it had {even}, and with one server at half speed {slow}.
+    With nine equal servers of one worker each, 80 % load and random request costs, round robin had {cost} the latency
+    of picking the emptiest. With equal costs it had {even}, and with one server at half speed {slow}.
   piloted: true
   changed: >-
     The first version asked for five times the latency, and did not vary the costs of requests. It now tests the

@@ -11,7 +11,9 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/docs ${CMAKE_BINARY_DIR}/share/doc/ordeal
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE)
 install(FILES README.md CONTRIBUTING.md LICENSE THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(DIRECTORY claims controller/serve/grafana k8s lessons plans systems
-        DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE)
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE
+        REGEX "/claims/programs/.*\\.py$"
+        PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 # The pages link to each other, and to source files, as they lie in a checkout.
 install(CODE "
   set(data \"${CMAKE_INSTALL_DATADIR}\")

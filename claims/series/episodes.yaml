@@ -1,6 +1,6 @@
 # Every episode of the series, in the order of the index. A claim names its episodes by these ids.
 # `untested` says which of its parts no claim tests.
-# `errata` are corrections that need no experiment.
+# `errata` are corrections that need no experiment. `examples` are programs and labs on its topic.
 title: Distributed Systems Physics and Battle-Tested Patterns
 about: >-
   Ordeal tests statements of this series on distributed systems by experiment.
@@ -16,10 +16,10 @@ episodes:
   S1.E02: {topic: Distance and edge computing, untested: "CDNs and edge placement."}
   S1.E03: {topic: Clock synchronization, untested: "GPS and atomic clocks."}
   S1.E04: {topic: Quantum computing, untested: "Everything that needs quantum hardware."}
-  S1.E05: {topic: Collapse under load, untested: "The scalability law."}
+  S1.E05: {topic: Collapse under load}
   S1.E06: {topic: Metcalfe's and Conway's laws, untested: "Markets and teams."}
   S1.E07: {topic: Information theory, untested: "Compression, batching, error correction."}
-  S1.E08: {topic: Load balancing as a game, untested: "Selfish routing, pricing."}
+  S1.E08: {topic: Load balancing as a game, untested: "Pricing."}
   S1.E09: {topic: FLP and CAP, untested: "Spanner and CockroachDB themselves."}
   S1.E10: {topic: Raft and Paxos, untested: "Their differences in partitions, ease of implementation."}
   S1.E11: {topic: Byzantine faults, untested: "PBFT, HotStuff, trusted hardware."}
@@ -29,7 +29,7 @@ episodes:
     errata:
       - The advice against Redlock came from Martin Kleppmann. Salvatore Sanfilippo, who created Redis, designed it and defended it.
   S1.E13: {topic: Consistency models, untested: "Isolation levels, memory models."}
-  S1.E14: {topic: Vector clocks and causality, untested: "Lamport against vector clocks: no measure counts the concurrent writes that a store keeps."}
+  S1.E14: {topic: Vector clocks and causality}
   S1.E15: {topic: CRDTs, untested: "Text and graph CRDTs."}
   S1.E16: {topic: Event sourcing}
   S2.E17: {topic: Circuit breakers, untested: "Breakers for each tenant, flapping."}
@@ -46,14 +46,20 @@ episodes:
         Two hours is not TCP's default timeout. It is the idle time before the first keep-alive probe, and a socket sends none
         unless it is asked to. Linux gives up on unacknowledged data after about 15 minutes. See tcp(7).
   S2.E21 to S2.E24: {topic: More resilience patterns, untested: "The outline has no text for these."}
-  S2.E25: {topic: Load balancing, untested: "Weights, active health checks, hash rings, anycast."}
-  S2.E26: {topic: Sharding, untested: "Consistent hashing and range shards: no protocol here moves keys between shards."}
-  S2.E27: {topic: Caching, untested: "Write-behind, refresh-ahead, tags, cache levels."}
+  S2.E25: {topic: Load balancing, untested: "Active health checks, anycast."}
+  S2.E26:
+    topic: Sharding
+    untested: "Range shards."
+    examples: {A lab on shards that move: lessons/18-shards/lesson.md}
+  S2.E27:
+    topic: Caching
+    untested: "Refresh-ahead, tags, cache levels."
+    examples: {A write-behind cache: claims/programs/README.md}
   S2.E28 to S2.E32: {topic: More scaling patterns, untested: "The outline has no text for these."}
   S1b.E01 to S1b.E04: {topic: Opening episodes, untested: "The outline has no text for these."}
   S1b.E05: {topic: Collapse under load, untested: "Indicators of a collapse."}
-  S1b.E06: {topic: Cascades and retry storms, untested: "Retries before the timeout."}
-  S1b.E07: {topic: Percolation in service meshes, untested: "The percolation threshold."}
+  S1b.E06: {topic: Cascades and retry storms}
+  S1b.E07: {topic: Percolation in service meshes, untested: "Hubs."}
   S1b.E08: {topic: Gray failures}
   S1b.E09: {topic: Cognitive load, untested: "People."}
   S1b.E10: {topic: On-call work and alerts, untested: "People, burn-rate alerts."}
@@ -75,12 +81,21 @@ episodes:
   S1b.E26: {topic: Event sourcing}
   S1b.E27: {topic: Sagas, untested: "Choreography."}
   S1b.E28: {topic: API design, untested: "How interfaces change over years."}
-  S1b.E29: {topic: Sharding, untested: "Range shards, resharding."}
-  S1b.E30: {topic: Replication topologies, untested: "Chain replication."}
-  S1b.E31: {topic: Cache coherence, untested: "Write-behind, refresh-ahead."}
+  S1b.E29:
+    topic: Sharding
+    untested: "Range shards."
+    examples: {A lab on shards that move: lessons/18-shards/lesson.md}
+  S1b.E30:
+    topic: Replication topologies
+    untested: "Several masters."
+    examples: {Chain replication: claims/programs/README.md}
+  S1b.E31:
+    topic: Cache coherence
+    untested: "Refresh-ahead."
+    examples: {A write-behind cache: claims/programs/README.md}
   S1b.E32: {topic: Transaction patterns, untested: "TCC."}
   S1b.E33: {topic: Queueing theory}
   S1b.E34: {topic: Little's law}
-  S1b.E35: {topic: The Universal Scalability Law, untested: "The law itself."}
+  S1b.E35: {topic: The Universal Scalability Law}
   S1b.E36: {topic: Amdahl's and Gustafson's laws, untested: "Gustafson's law."}
   S2b to S5b: {topic: "Patterns, company architectures, outages and current challenges", untested: "The outline has only headings."}

@@ -1,6 +1,7 @@
 #include "controller/cli/experiment_command.h"
 
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/progress_line.h"
@@ -57,14 +58,20 @@ std::string claim_command(const ClaimsOptions& options, const MeasuredClaim& cla
                      options.folder.empty() ? "" : " --folder " + report::shell_word(options.folder));
 }
 
-std::string episode_lines(const experiments::Episode& episode, const std::vector<MeasuredClaim>& claims) {
+std::string episode_lines(const experiments::Episode& episode, const std::vector<MeasuredClaim>& claims,
+                          bool with_setups) {
   std::string text = fmt::format("{}  {}\n", episode.id, episode.topic);
   for (const std::string& erratum : episode.errata)
     text += fmt::format("    corrected without an experiment: {}\n", erratum);
   for (const MeasuredClaim* claim : claims_of(episode, claims)) {
     text += is_related(episode, *claim) ? fmt::format("    related: {}\n", claim->experiment.name)
                                         : claim_lines(*claim);
+    if (!with_setups || is_related(episode, *claim)) continue;
+    for (const std::string& line : split_at<std::string>(setup_text(*claim), "\n"))
+      text += fmt::format("          {}\n", line);
   }
+  for (const auto& [title, path] : episode.examples)
+    text += fmt::format("    example: {}, in {}\n", title, path);
   const std::string untested = untested_words(episode, claims);
   return untested.empty() ? text : text + fmt::format("    not tested: {}\n", untested);
 }
@@ -144,7 +151,8 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
   if (!claims.episode.empty()) {
     const experiments::Episode* episode = folder->find_episode(claims.episode);
     if (episode == nullptr) return experiment_failed(no_such_episode(*folder, claims.episode));
-    fmt::print("{}\n{}\n", fit(episode_lines(*episode, folder->claims), 8), how_to_test);
+    fmt::print("{}\n{}\n", fit(episode_lines(*episode, folder->claims, /*with_setups=*/true), 8),
+               how_to_test);
     return kExitValid;
   }
   std::string about = fmt::format("{}\n{} {}\n\n", series.title, series.about, series.numbering);
@@ -156,7 +164,8 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
   if (const std::string tally = tally_words(folder->claims); !tally.empty())
     about += fmt::format("{}. {}\n\n", tally, experiments::kOutcomesExplained);
   std::string text;
-  for (const experiments::Episode& episode : series.episodes) text += episode_lines(episode, folder->claims);
+  for (const experiments::Episode& episode : series.episodes)
+    text += episode_lines(episode, folder->claims, /*with_setups=*/false);
   fmt::print("{}{}\n{}\n", fit(about, 0), fit(text, 8), how_to_test);
   return kExitValid;
 }

@@ -272,7 +272,9 @@ bool applies_to(const Tree& check, const Levels& cell) {
   const std::vector<Tree> conditions = changes_of(check, "where");
   return std::all_of(conditions.begin(), conditions.end(), [&](const Tree& condition) {
     return std::any_of(cell.begin(), cell.end(), [&](const Level& level) {
-      return level.factor == condition.key && level.name == tree_words(condition);
+      const auto is_level = [&](const Tree& name) { return level.name == tree_words(name); };
+      return level.factor == condition.key &&
+             (is_level(condition) || (condition.is_list() && std::ranges::any_of(condition.items, is_level)));
     });
   });
 }
@@ -383,9 +385,7 @@ class Expander {
     experiment_.build = surroundings_.version;
     experiment_.flags = changes_words(surroundings_.changes);
     experiment_.hash = hash(surroundings_.version, hashed_);
-    std::string plans;
-    for (const Variant& plan : experiment_.plans) plans += plan.text;
-    experiment_.design = hash("", plans);
+    experiment_.design = hash("", designed_);
     if (const Status fits = check_finding(experiment_); !fits.ok())
       fail(root_.at("claim").at("finding"), fits.error().message);
   }
@@ -463,6 +463,8 @@ class Expander {
       plans.push_back({std::move(plan), text, std::move(label), {}, made->system});
       found = plans.end() - 1;
       hashed_ += text + made->identity;
+      // A program's identity is its content, and a system's depends on the machine.
+      designed_ += text + (plans.back().plan.maelstrom ? made->identity : "");
     }
     found->measures.push_back(measure);
     return static_cast<std::size_t>(found - plans.begin());
@@ -582,7 +584,8 @@ class Expander {
   Tree base_;
   std::vector<Levels> cells_;
   std::vector<const Tree*> rule_trees_;
-  std::string hashed_;  ///< the plans and their systems so far
+  std::string hashed_;    ///< the plans and their systems so far
+  std::string designed_;  ///< the same without the systems
 };
 
 }  // namespace

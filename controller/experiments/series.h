@@ -5,6 +5,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace ordeal::experiments {
@@ -14,6 +15,8 @@ struct Episode {
   std::string topic;
   std::string untested;                  ///< what no experiment can test, and why; empty: nothing to say
   std::vector<std::string> errata = {};  ///< corrections that need no experiment
+  /// Programs and labs on the topic: a title, and a path from the top of the source tree.
+  std::vector<std::pair<std::string, std::string>> examples = {};
 };
 
 struct Series {

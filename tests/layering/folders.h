@@ -251,7 +251,7 @@ inline const std::vector<Folder> kFolders = {
     {"controller/experiments",
      {"common", "checkers", "controller/plan", "controller/run/parts.h", "controller/run/samples.h",
       "controller/statistics", "controller/verdict", "controller/store/document.h",
-      "controller/store/run_info.h"},
+      "controller/store/run_info.h", "node/protocols/catalog.h"},
      {"fmt"},
      true},
     {"controller/experiments/runner",

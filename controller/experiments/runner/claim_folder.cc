@@ -124,6 +124,11 @@ Status write_markdown(const ClaimFolder& folder, const std::filesystem::path& fi
     Status written = write_in_new_folder(pages / (name + ".md"), render_claim_markdown(claim, index));
     const std::string svg = checks_plot(claim.experiment, claim.shown());
     if (written.ok() && !svg.empty()) written = write_in_new_folder(pages / (name + ".svg"), svg + "\n");
+    for (const MeasuredClaim* each : {&claim, claim.rival.empty() ? nullptr : &claim.rival.front()}) {
+      const std::string curves = each == nullptr ? "" : curves_plot(each->experiment, each->shown());
+      if (written.ok() && !curves.empty())
+        written = write_in_new_folder(pages / (each->experiment.name + ".curve.svg"), curves + "\n");
+    }
     if (!written.ok()) return written;
   }
   for (const Episode& episode : folder.series.episodes) {

@@ -1,5 +1,6 @@
 #include "controller/report/experiments/claims_index.h"
 
+#include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
 #include "controller/report/experiments/experiment_page.h"
 #include "controller/report/page.h"
@@ -9,6 +10,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <functional>
 #include <map>
 
 namespace ordeal::experiments {
@@ -24,6 +26,10 @@ ClaimList in_order_of_episodes(const Series& series, const std::vector<MeasuredC
     }
   }
   return ordered;
+}
+
+bool is_stated(const MeasuredClaim* claim) {
+  return claim->experiment.claim->stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode;
 }
 
 std::string statement_link(const MeasuredClaim& claim) {
@@ -70,10 +76,12 @@ std::string claim_html(const MeasuredClaim& claim) {
                            : fmt::format("Published runs: {}.", where_measured(claim.shown()));
   if (claim.is_own() && claim.published.leading() != nullptr)
     source += fmt::format(" Published: {}.", status_words(experiment, claim.published));
-  return fmt::format("<p>{} {}{}<br>{} {}<br><small>{}</small></p>", result_tag(experiment, leading->answer),
-                     has_stance(experiment) ? fmt::format("{}: ", stance_words(experiment)) : "",
-                     statement_link(claim), escape_html(finding_of(experiment, *leading)),
-                     escape_html(rival_sentences(claim)), escape_html(source));
+  return fmt::format(
+      "<p>{} {}{}<br>{} {}<br><small>{}</small></p><details><summary>Setup</summary><pre>{}</pre></details>",
+      result_tag(experiment, leading->answer),
+      has_stance(experiment) ? fmt::format("{}: ", stance_words(experiment)) : "", statement_link(claim),
+      escape_html(finding_of(experiment, *leading)), escape_html(rival_sentences(claim)), escape_html(source),
+      escape_html(setup_text(claim)));
 }
 
 std::string episode_row(const std::string& heading, const std::string& html) {
@@ -107,6 +115,8 @@ std::string episodes_table(const Series& series, const std::vector<MeasuredClaim
       html +=
           is_related(episode, *claim) ? "<p>Related: " + statement_link(*claim) + "</p>" : claim_html(*claim);
     }
+    for (const auto& [title, path] : episode.examples)
+      html += fmt::format("<p>Example: {}, in <code>{}</code>.</p>", escape_html(title), escape_html(path));
     if (const std::string untested = untested_words(episode, claims); !untested.empty())
       html += fmt::format(R"(<p class="lead">Not tested: {}</p>)", escape_html(untested));
     rows += episode_row(fmt::format(R"(<span id="{}">{}</span><br><small>{}</small>)", slug_of(episode),
@@ -154,6 +164,7 @@ std::vector<std::pair<std::string, ClaimList>> claims_by_topic(const Series& ser
                                                                const std::vector<MeasuredClaim>& claims) {
   std::vector<std::pair<std::string, ClaimList>> topics;
   for (const MeasuredClaim* claim : in_order_of_episodes(series, claims)) {
+    if (is_stated(claim)) continue;
     const std::string& named = claim->experiment.claim->topic;
     const std::string topic = named.empty() ? "Other claims" : named;
     auto found = std::ranges::find_if(topics, [&](const auto& known) { return known.first == topic; });
@@ -163,15 +174,14 @@ std::vector<std::pair<std::string, ClaimList>> claims_by_topic(const Series& ser
   return topics;
 }
 
-ClaimList corrections_of(const Series& series, const std::vector<MeasuredClaim>& claims) {
-  ClaimList corrections = in_order_of_episodes(series, claims);
-  std::erase_if(corrections,
-                [](const MeasuredClaim* claim) { return claim->outcome() != Outcome::kCorrected; });
-  return corrections;
+ClaimList stated_claims(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  ClaimList stated = in_order_of_episodes(series, claims);
+  std::erase_if(stated, std::not_fn(is_stated));
+  return stated;
 }
 
 bool has_page(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
-  return !episode.errata.empty() || !claims_of(episode, claims).empty();
+  return !episode.errata.empty() || !episode.examples.empty() || !claims_of(episode, claims).empty();
 }
 
 std::string slug_of(const Episode& episode) {
@@ -207,6 +217,10 @@ std::string rival_sentences(const MeasuredClaim& claim) {
                                                     : "A different verdict in another setting";
   return fmt::format("{} ({}): {}", lead, environment_words(other->environment),
                      finding_of(rival.experiment, *other));
+}
+
+std::string setup_text(const MeasuredClaim& claim) {
+  return setup_text(claim.experiment, claim.rival.empty() ? nullptr : &claim.rival.front().experiment);
 }
 
 std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
@@ -255,7 +269,8 @@ std::string coverage_sentences(const std::vector<MeasuredClaim>& claims) {
   words += " A figure for comparison may come from a control of only two runs.";
   if (simulated > 0) {
     words +=
-        " The simulator runs the same protocol code, but models the network and the disks and has no "
+        " The simulator runs the same code as real nodes, or a claim's own program. It models the network "
+        "and the disks and has no "
         "processor cost. Treat a figure from the simulator alone as provisional.";
   }
   return words;
@@ -274,14 +289,14 @@ std::string render_claims_index(const Series& series, const std::vector<Measured
       R"(<section aria-label="Tally"><p>{} {}</p>{}<p><strong>{}.</strong> {}</p><p class="lead">{}</p></section>)",
       escape_html(series.about), escape_html(series.numbering), episode_links(series, claims),
       tally_words(claims), kOutcomesExplained, coverage_sentences(claims));
-  if (const ClaimList corrections = corrections_of(series, claims); !corrections.empty())
+  if (const ClaimList stated = stated_claims(series, claims); !stated.empty())
     page.sections.push_back(
-        {"corrections", "Corrections", {"Corrections", claims_table(series, corrections)}});
-  page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
+        {"statements", "Statements", {"What the episodes state", claims_table(series, stated)}});
   std::string topics;
   for (const auto& [topic, list] : claims_by_topic(series, claims))
     topics += "<h3>" + escape_html(topic) + "</h3>" + claims_table(series, list);
-  page.sections.push_back({"topics", "Topics", {"By topic", topics}});
+  page.sections.push_back({"topics", "Related", {"Related experiments", topics}});
+  page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
   return report::render_page(page);
 }
 

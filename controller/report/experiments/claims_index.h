@@ -35,11 +35,11 @@ inline constexpr const char* kOutcomesExplained =
 [[nodiscard]] ClaimList claims_of(const Episode& episode, const std::vector<MeasuredClaim>& claims);
 /// Whether the episode only has the claim's topic, so that the outcome is not about it.
 [[nodiscard]] bool is_related(const Episode& episode, const MeasuredClaim& claim);
-/// Topics and their claims, both in the order of the episodes.
+/// Topics and their claims that no episode states, both in the order of the episodes.
 [[nodiscard]] std::vector<std::pair<std::string, ClaimList>> claims_by_topic(
     const Series& series, const std::vector<MeasuredClaim>& claims);
-/// In the order of the episodes.
-[[nodiscard]] ClaimList corrections_of(const Series& series, const std::vector<MeasuredClaim>& claims);
+/// Those that an episode asserts or warns against, in the order of the episodes.
+[[nodiscard]] ClaimList stated_claims(const Series& series, const std::vector<MeasuredClaim>& claims);
 
 /// Whether there is more to say of the episode than what is untested.
 [[nodiscard]] bool has_page(const Episode& episode, const std::vector<MeasuredClaim>& claims);
@@ -51,6 +51,9 @@ inline constexpr const char* kOutcomesExplained =
 [[nodiscard]] std::string tally_words(const Episode& episode, const std::vector<MeasuredClaim>& claims);
 /// Whether the result turns in the rival's setting, and what was measured there. Empty: it has no rival.
 [[nodiscard]] std::string rival_sentences(const MeasuredClaim& claim);
+
+/// The plans of the claim and of its rival, in YAML.
+[[nodiscard]] std::string setup_text(const MeasuredClaim& claim);
 
 /// Why an episode has no claim, or which part of it has none. Empty: nothing is to be said.
 [[nodiscard]] std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims);

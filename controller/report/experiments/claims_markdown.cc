@@ -1,6 +1,7 @@
 #include "controller/report/experiments/claims_markdown.h"
 
 #include "common/text_parts.h"
+#include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
 #include "controller/report/experiments/plots.h"
@@ -44,6 +45,11 @@ std::string claim_paragraph(const MeasuredClaim& claim, const std::string& pages
                      rival.empty() ? "" : " " + markdown(rival));
 }
 
+/// No line of a setup begins with a backtick, so none ends the block.
+std::string setup_markdown(const MeasuredClaim& claim) {
+  return fmt::format("```yaml\n{}```\n\n", printable(setup_text(claim)));
+}
+
 std::string errata_markdown(const Episode& episode, const std::string& lead) {
   std::string text;
   for (const std::string& erratum : episode.errata)
@@ -51,14 +57,39 @@ std::string errata_markdown(const Episode& episode, const std::string& lead) {
   return text;
 }
 
-std::string corrections_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
-                                 const std::string& pages) {
+std::string statements_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
+                                const std::string& pages) {
   std::string text;
-  for (const MeasuredClaim* claim : corrections_of(series, claims))
-    text += episode_ids(*claim->experiment.claim) + ": " + claim_paragraph(*claim, pages);
+  for (const MeasuredClaim* claim : stated_claims(series, claims)) {
+    const Experiment& experiment = claim->experiment;
+    const Judgement* leading = claim->shown().leading();
+    const bool is_simulated = leading != nullptr && claim->shown().real() == nullptr;
+    text += fmt::format(
+        "|{}|{}{}|**{}{}.** {}|\n", episode_ids(*experiment.claim),
+        experiment.claim->stance == Stance::kWarnsAgainst ? "It is a mistake to believe: " : "",
+        page_link(experiment.statement, *claim, pages), as_title(result_words(experiment, claim->shown())),
+        is_simulated ? ", only simulated" : "",
+        leading == nullptr ? "" : markdown(finding_of(experiment, *leading)));
+  }
+  if (!text.empty())
+    text =
+        "Each statement links to its whole setup, and to the same test in another setting.\n\n"
+        "|Episode|It says|What was found|\n|---|---|---|\n" +
+        text + "\n";
   for (const Episode& episode : series.episodes)
     text += errata_markdown(episode, markdown(episode.id) + ": ");
-  return text.empty() ? text : "## Corrections\n\n" + text;
+  return text.empty() ? text : "## What the episodes state\n\n" + text;
+}
+
+std::string related_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
+                             const std::string& pages) {
+  std::string text;
+  for (const auto& [topic, list] : claims_by_topic(series, claims)) {
+    std::vector<std::string> links;
+    for (const MeasuredClaim* claim : list) links.push_back(page_link(claim->experiment.name, *claim, pages));
+    text += fmt::format("- {}: {}\n", markdown(topic), fmt::join(links, ", "));
+  }
+  return text.empty() ? text : "## Related experiments\n\n" + text + "\n";
 }
 
 std::string episodes_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
@@ -68,7 +99,7 @@ std::string episodes_markdown(const Series& series, const std::vector<MeasuredCl
     std::string name = markdown(episode.id + " " + episode.topic);
     std::string tally = tally_words(episode, claims);
     if (has_page(episode, claims)) name = fmt::format("[{}]({}/{}.md)", name, pages, slug_of(episode));
-    if (tally.empty() && !claims_of(episode, claims).empty()) tally = "see its page";
+    if (tally.empty() && has_page(episode, claims)) tally = "see its page";
     text += fmt::format("|{}|{}|{}|\n", name, tally, markdown(untested_words(episode, claims)));
   }
   return text;
@@ -129,20 +160,15 @@ std::string evidence_markdown(const Experiment& experiment, const Results& resul
 
 std::string render_claims_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
                                    const std::string& pages) {
-  std::string text =
-      fmt::format("# {}\n\n{}\n\n{}{}## By episode\n\n{}\n", markdown(series.title), kGenerated,
-                  paragraphs_markdown(series.about), paragraphs_markdown(series.numbering),
-                  episodes_markdown(series, claims, pages));
-  if (const std::string tally = tally_words(claims); !tally.empty()) text += fmt::format("**{}.** ", tally);
-  text += fmt::format("{}\n\n{} [Experiments](guides/experiments.md) explains the method.\n\n{}## By topic\n",
-                      kOutcomesExplained, coverage_sentences(claims),
-                      corrections_markdown(series, claims, pages));
-  for (const auto& [topic, list] : claims_by_topic(series, claims)) {
-    std::vector<std::string> links;
-    for (const MeasuredClaim* claim : list) links.push_back(page_link(claim->experiment.name, *claim, pages));
-    text += fmt::format("\n### {}\n\n{}\n", markdown(topic), fmt::join(links, ", "));
-  }
-  return text;
+  const std::string tally = tally_words(claims);
+  return fmt::format(
+      "# {}\n\n{}\n\n{}{}{}{}## By episode\n\n{}\n## Method\n\n{}{}\n\n{} "
+      "[Experiments](guides/experiments.md) "
+      "explains the method.\n",
+      markdown(series.title), kGenerated, paragraphs_markdown(series.about),
+      paragraphs_markdown(series.numbering), statements_markdown(series, claims, pages),
+      related_markdown(series, claims, pages), episodes_markdown(series, claims, pages),
+      tally.empty() ? "" : "**" + tally + ".** ", kOutcomesExplained, coverage_sentences(claims));
 }
 
 std::string render_episode_markdown(const Episode& episode, const std::vector<MeasuredClaim>& claims,
@@ -153,8 +179,10 @@ std::string render_episode_markdown(const Episode& episode, const std::vector<Me
     text += is_related(episode, *claim)
                 ? fmt::format("Related, from {}: {}\n\n", episode_ids(*claim->experiment.claim),
                               page_link(claim->experiment.name, *claim, "."))
-                : claim_paragraph(*claim, ".");
+                : claim_paragraph(*claim, ".") + setup_markdown(*claim);
   }
+  for (const auto& [title, path] : episode.examples)
+    text += fmt::format("Example: [{}](../../{}).\n\n", markdown(title), markdown(path));
   if (!episode.untested.empty()) text += fmt::format("Not tested: {}\n\n", markdown(episode.untested));
   return text + fmt::format("See also [all episodes]({}).\n", index);
 }
@@ -171,23 +199,30 @@ std::string render_claim_markdown(const MeasuredClaim& measured, const std::stri
       has_stance(experiment) && measured.outcome() <= Outcome::kCorrected ? "The episode is " : "Result: ",
       status_words(experiment, results));
   text += (leading == nullptr ? "" : " " + markdown(finding_of(experiment, *leading))) + "\n\n";
-  text += paragraphs_markdown(rival_sentences(measured)) + paragraphs_markdown(claim.context) +
-          paragraphs_markdown(source_sentence(claim));
-  if (!experiment.setup.empty()) text += "## Setup\n\n" + paragraphs_markdown(experiment.setup);
-  text += "## Theory\n\n" + paragraphs_markdown(claim.theory);
+  text += paragraphs_markdown(rival_sentences(measured)) + "## Setup\n\n" +
+          paragraphs_markdown(experiment.setup) + setup_markdown(measured);
+  if (const std::string program = markdown(program_of(experiment)); !program.empty())
+    text += fmt::format("The nodes run [{0}](../../claims/{0}) in virtual time.\n\n", program);
+  text += "## The episode and the theory\n\n" + paragraphs_markdown(claim.context) +
+          paragraphs_markdown(source_sentence(claim)) + paragraphs_markdown(claim.theory);
   if (leading != nullptr) {
     text += "## Results\n\n";
     if (claim.expect && claim.expect != leading->answer) {
       text += fmt::format("The verdict is “{}”, but the prediction was “{}”.\n\n", to_text(leading->answer),
                           to_text(*claim.expect));
     }
+    if (!curves_plot(experiment, results).empty())
+      text += fmt::format("![The mean at each level]({}.curve.svg)\n\n", experiment.name);
     if (!checks_plot(experiment, results).empty())
       text += fmt::format("![The result of each run]({}.svg)\n\n", experiment.name);
     text += trials_markdown(experiment, results, false) + trials_markdown(experiment, results, true);
   }
   for (const MeasuredClaim& rival : measured.rival) {
     if (rival.shown().leading() == nullptr) continue;
-    text += fmt::format("## The rival setting\n\n{}{}To repeat it, run `ordeal claims run {} --rival`.\n\n",
+    text += "## The rival setting\n\n";
+    if (!curves_plot(rival.experiment, rival.shown()).empty())
+      text += fmt::format("![The mean at each level]({}.curve.svg)\n\n", rival.experiment.name);
+    text += fmt::format("{}{}To repeat it, run `ordeal claims run {} --rival`.\n\n",
                         trials_markdown(rival.experiment, rival.shown(), false),
                         trials_markdown(rival.experiment, rival.shown(), true), experiment.name);
   }

@@ -2,6 +2,7 @@
 
 #include "common/text_parts.h"
 #include "controller/experiments/finding.h"
+#include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
 #include "controller/report/experiments/plots.h"
 #include "controller/report/page.h"
@@ -114,7 +115,7 @@ SectionContent setup_section(const Experiment& experiment, const Results& result
   if (experiment.claim) {
     for (const std::string& sentence : disclosure_sentences(experiment)) html += paragraph(sentence);
   }
-  if (html.empty()) return {};
+  html += "<pre>" + escape_html(setup_text(experiment)) + "</pre>";
   std::string terms =
       "A plan is one combination of settings. Each plan is run repeatedly, with different random seeds.";
   if (results.simulated() != nullptr)
@@ -126,7 +127,8 @@ SectionContent setup_section(const Experiment& experiment, const Results& result
 SectionContent result_section(const Experiment& experiment, const Results& results) {
   const std::string plot = checks_plot(experiment, results);
   if (plot.empty()) return {};
-  std::string html = R"(<div class="scroll" tabindex="0">)" + plot + "</div>";
+  std::string html =
+      R"(<div class="scroll" tabindex="0">)" + curves_plot(experiment, results) + plot + "</div>";
   if (experiment.claim && !has_stance(experiment))
     html += paragraph("Green means that the claim held. It does not always mean that the system did well.",
                       "lead");
@@ -347,8 +349,8 @@ std::string render_experiment_page(const Experiment& experiment, const Results& 
   page.summary = verdict_summary(experiment, results);
   page.extra_styles = {&report::assets::experiment_css};
   page.sections = {
-      {"background", "Episode and theory", background_section(experiment, results)},
       {"setup", "Setup", setup_section(experiment, results)},
+      {"background", "Episode and theory", background_section(experiment, results)},
       {"result", "Result", result_section(experiment, results)},
       {"goodput", "Goodput", goodput_section(experiment, results)},
       {"figures", "Figures", figures_section(experiment, results)},

@@ -9,6 +9,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdlib>
+#include <map>
 #include <set>
 
 namespace ordeal::experiments {
@@ -274,6 +276,90 @@ class CheckPlot {
   std::vector<const Judgement*> lanes_;
 };
 
+/// The trials of one measure, by the number in their cell's label.
+using Curve = std::map<double, std::size_t>;
+
+std::vector<Curve> find_curves(const Experiment& experiment) {
+  constexpr std::size_t kLevelsMin = 4;
+  std::map<std::vector<std::string>, Curve> found;
+  for (std::size_t i = 0; i < experiment.trials.size(); ++i) {
+    const Rule& rule = experiment.rules[experiment.trials[i].rule];
+    std::string label = experiment.cells[experiment.trials[i].cell].label();
+    const std::size_t last = label.find_last_of("0123456789");
+    if (rule.control || last == std::string::npos) continue;
+    const std::size_t first = label.find_last_not_of("0123456789.", last) + 1;
+    const double level = std::strtod(label.substr(first, last + 1 - first).c_str(), nullptr);
+    found[{rule.with, rule.against, rule.measure.key(), label.replace(first, last + 1 - first, "N")}][level] =
+        i;
+  }
+  std::vector<Curve> curves;
+  for (const auto& [what, curve] : found) {
+    if (curve.size() >= kLevelsMin) curves.push_back(curve);
+  }
+  return curves;
+}
+
+/// A median would jump where the share of bad runs grows smoothly.
+double mean_of(const TrialResult& result) {
+  double sum = 0;
+  for (const Sample& sample : result.samples) sum += sample.value;
+  return sum / static_cast<double>(result.samples.size());
+}
+
+/// Returns where it ends.
+double draw_curve(std::string& canvas, const Experiment& experiment, const Results& results,
+                  const Curve& curve, double top) {
+  constexpr double kLeft = 90;
+  constexpr double kRight = kPlotWidth - 60;
+  constexpr double kHeight = 160;
+  const Rule& rule = experiment.rules[experiment.trials[curve.begin()->second].rule];
+  const Unit unit = rule.unit() == Unit::kFlag ? Unit::kShare : rule.unit();
+  for (const std::string& line : wrap(as_title(measure_words(rule)) + ", as the mean of the runs", 95))
+    canvas += svg::text(8, top += 20, line, kInk.with(R"(font-weight="700" font-size="15")"));
+  std::vector<std::pair<const Judgement*, std::map<double, double>>> lanes;
+  std::vector<double> values = {0};
+  for (const Judgement& judgement : results.environments) {
+    if (judgement.trials.empty()) continue;
+    auto& means = lanes.emplace_back(&judgement, std::map<double, double>()).second;
+    for (const auto& [level, trial] : curve) {
+      if (const double mean = mean_of(judgement.trials[trial]); std::isfinite(mean))
+        values.push_back(means[level] = mean);
+    }
+  }
+  const Axis axis(values, unit);
+  const double bottom = top + 16 + kHeight;
+  const double least = curve.begin()->first;
+  const auto x = [&](double level) {
+    return kLeft + (level - least) / (curve.rbegin()->first - least) * (kRight - kLeft);
+  };
+  const auto y = [&](double value) { return bottom - value / axis.ticks().back() * kHeight; };
+  for (const double tick : axis.ticks()) {
+    canvas += svg::path(fmt::format("M{} {:.1f}H{}", kLeft, y(tick), kRight), kGrid);
+    canvas += svg::text(kLeft - 10, y(tick) + 4, value_words(tick, unit), kMuted.with(svg::kEnd));
+  }
+  double named_at = -kPlotWidth;
+  for (const auto& [level, trial] : curve) {
+    const std::string label = experiment.cells[experiment.trials[trial].cell].label();
+    if (x(level) - named_at < 7 * static_cast<double>(label.size())) continue;
+    canvas += svg::text(named_at = x(level), bottom + 18, label, kMuted.with(kMiddle));
+  }
+  double legend = kLeft;
+  for (const auto& [judgement, means] : lanes) {
+    std::string line;
+    std::string dots;
+    for (const auto& [level, mean] : means) {
+      line += fmt::format("{}{:.1f} {:.1f}", line.empty() ? 'M' : 'L', x(level), y(mean));
+      dots += fmt::format("M{:.1f} {:.1f}h0", x(level), y(mean));
+    }
+    line += fmt::format("M{} {}h20", legend, bottom + 36);
+    canvas += svg::path(line, stroke_of(*judgement).with(R"(stroke-width="2")"));
+    canvas += svg::path(dots, stroke_of(*judgement).with(R"(stroke-width="7" stroke-linecap="round")"));
+    canvas += svg::text(legend + 26, bottom + 40, environment_words(judgement->environment), kMuted);
+    legend += 160;
+  }
+  return bottom + 52;
+}
+
 std::vector<const RunRecord*> runs_of_plan(const Judgement& judgement, std::size_t plan) {
   std::vector<const RunRecord*> runs;
   for (const auto& [run, record] : judgement.records) {
@@ -316,6 +402,16 @@ std::string checks_plot(const Experiment& experiment, const Results& results) {
   for (std::size_t rule = 0; rule < experiment.rules.size() && !experiment.rules[rule].control; ++rule)
     y = CheckPlot(experiment, results, rule).draw(canvas, y);
   return plot_picture(kPlotWidth, y, "plot", "The result of each run, for: " + experiment.statement, canvas);
+}
+
+std::string curves_plot(const Experiment& experiment, const Results& results) {
+  if (results.leading() == nullptr || results.leading()->trials.empty()) return {};
+  std::string canvas;
+  double y = 0;
+  for (const Curve& curve : find_curves(experiment)) y = draw_curve(canvas, experiment, results, curve, y);
+  return y == 0 ? ""
+                : plot_picture(kPlotWidth, y, "plot", "The mean at each level, for: " + experiment.statement,
+                               canvas);
 }
 
 std::string goodput_plot(const Experiment& experiment, const Results& results, std::size_t plan) {

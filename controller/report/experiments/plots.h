@@ -11,6 +11,10 @@ namespace ordeal::experiments {
 /// bounds, or the share of runs with a violation. Empty: there is no figure to show.
 [[nodiscard]] std::string checks_plot(const Experiment& experiment, const Results& results);
 
+/// For each measure that the checks take at four or more levels that differ only in a number: its mean over
+/// the runs against that number. Empty: there is no such measure.
+[[nodiscard]] std::string curves_plot(const Experiment& experiment, const Results& results);
+
 /// The goodput of a plan during its load, as the median over its runs, with a line for each environment and
 /// the faults behind them. All plans of an experiment share the vertical scale. Empty: no run of it counts.
 [[nodiscard]] std::string goodput_plot(const Experiment& experiment, const Results& results,

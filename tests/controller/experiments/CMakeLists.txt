@@ -9,3 +9,6 @@ ordeal_test(experiment_program_test SOURCES experiment_program_test.cc DEPS orde
 add_dependencies(experiment_program_test ordeal)
 ordeal_test(real_experiment_test SOURCES real_experiment_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 300)
 add_dependencies(real_experiment_test ordeal ordeal-node ordeal-agent)
+
+add_test(NAME claim_programs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/claim_programs_test.py)
+set_tests_properties(claim_programs_test PROPERTIES LABELS long TIMEOUT 3600 ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>")

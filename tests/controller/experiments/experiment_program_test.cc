@@ -205,9 +205,15 @@ TEST_F(ExperimentProgram, ReportsResultsOfAnotherBuildOnlyWhenAskedAndForTheSame
 }
 
 TEST_F(ExperimentProgram, GivesEachClaimItsExpectedVerdictInTheSimulator) {
-  const Finished finished = run_program(
-      {"ordeal", "claims", "run", "--all", "--env", "sim", "--runs", "10", "--store", path("store")},
-      kPatience);
+  std::vector<std::string> all = {"ordeal", "claims", "run",     "--env",      "sim",
+                                  "--runs", "10",     "--store", path("store")};
+  // Those with a program take minutes, and claim_programs_test runs them.
+  for (const auto& file : fs::directory_iterator(fs::path(ORDEAL_SOURCE_DIR) / "claims")) {
+    if (file.path().extension() == ".yaml" &&
+        read_file(file.path()).find("bin: programs/") == std::string::npos)
+      all.push_back(file.path().stem());
+  }
+  const Finished finished = run_program(all, kPatience);
   EXPECT_EQ(finished.exit_code, 0) << finished.out << finished.err;
   EXPECT_GE(files("store", "result.json").size(), 26U);
 
@@ -248,6 +254,34 @@ TEST_F(ExperimentProgram, MeasuresARivalApartFromItsClaim) {
   EXPECT_TRUE(fs::exists(path("store/experiments/long-timeouts-stall-rival")));
   EXPECT_THAT(run_program({"ordeal", "claims", "S2.E20", "--store", path("store")}).out,
               AllOf(HasSubstr("A different verdict in another setting"), Not(HasSubstr("Yours:"))));
+}
+
+TEST_F(ExperimentProgram, ShowsASetupThatGivesTheRunOfTheClaim) {
+  const std::string page = read_file(fs::path(ORDEAL_SOURCE_DIR) / "docs/claims/breaker-ends-overload.md");
+  const std::size_t from = page.find("```yaml\n") + 8;
+  std::ofstream(path("shown.yaml")) << page.substr(from, page.find("```", from) - from);
+  const std::string claim = read_file(fs::path(ORDEAL_SOURCE_DIR) / "claims/breaker-ends-overload.yaml");
+  const std::size_t plan = claim.find("\nplan:\n") + 7;
+  std::ofstream(path("written.yaml")) << "  version: 1\n"
+                                      << claim.substr(plan, claim.find("factors:") - plan);
+  const auto history = [&](const std::string& name) {
+    run_program({"ordeal", "sim", "--plan", path(name + ".yaml"), "--seed", "1", "--store", path(name)});
+    return read_file(path(name + "/latest/history.jsonl"));
+  };
+  const std::string shown = history("shown");
+  EXPECT_THAT(shown, HasSubstr("pause"));
+  EXPECT_TRUE(shown == history("written"));
+}
+
+TEST_F(ExperimentProgram, DropsAPublishedResultWhoseProgramHasChanged) {
+  fs::copy(fs::path(ORDEAL_SOURCE_DIR) / "claims", path("claims"), fs::copy_options::recursive);
+  const auto listed = [&] {
+    return run_program({"ordeal", "claims", "list", "--folder", path("claims"), "--store", path("empty")})
+        .out;
+  };
+  EXPECT_THAT(listed(), HasSubstr("ntp-within-10-ms: confirmed (simulator only), published"));
+  std::ofstream(path("claims/programs/ntp.py"), std::ios::app) << "# changed\n";
+  EXPECT_THAT(listed(), HasSubstr("ntp-within-10-ms: not measured"));
 }
 
 TEST_F(ExperimentProgram, KeepsTheManualEqualToThePublishedResults) {

@@ -1,9 +1,11 @@
 #include "controller/experiments/finding.h"
 
 #include "controller/experiments/result_json.h"
+#include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
 #include "controller/report/experiments/claims_markdown.h"
 #include "controller/report/experiments/experiment_page.h"
+#include "controller/report/experiments/plots.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -122,13 +124,40 @@ TEST(Finding, PagesDiscloseHowItWasFoundAndKeepTextAsText) {
   }
 }
 
+TEST(Setup, HasTheDefaultsAndWhatEachOtherPlanChanges) {
+  const std::string setup = setup_text(claim_with("form: always").value());
+  EXPECT_THAT(setup, AllOf(HasSubstr("\nnodes: 3\n"), HasSubstr("check-quorum: false"),
+                           HasSubstr("election-timeout: "), HasSubstr("operation_timeout: 5s"),
+                           HasSubstr("#   large: {nodes: 5}\n#   control: {plants: ~}\n")));
+}
+
+TEST(Curve, JoinsTheChecksOfOneMeasureOverFourLevels) {
+  const auto curves_over = [](std::string_view levels) {
+    const auto as_written = [](const Plan& written, const std::string& /*text*/,
+                               const std::string& /*beside*/) { return Result<CompletedPlan>({written}); };
+    const std::string text = fmt::format(
+        "{{version: 1, name: e, question: Q, runs: 6, plan: {{}}, factors: {{nodes: [1, 3, {0}]}}, checks: ["
+        "{{measure: invalid, most: 0, where: {{nodes: [1, 3]}}}}, "
+        "{{measure: invalid, least: 1, where: {{nodes: [{0}]}}}}]}}",
+        levels);
+    const Experiment experiment = parse_experiment(text, "e.yaml", {.make_plan = as_written}).value();
+    return curves_plot(experiment, {{with_violations(experiment, {{2, 1}, {2, 2}, {2, 3}})}, {}});
+  };
+  EXPECT_THAT(curves_over("5"), IsEmpty());
+  // Half of the runs with five nodes have a violation, and the vertical axis ends at 60 %.
+  EXPECT_THAT(curves_over("5, 9"), HasSubstr("M90.0 196.0L252.5 196.0L415.0 62.7L740.0 196.0"));
+}
+
 TEST(Finding, AnEpisodeThatIsOnlyRelatedGetsNoOutcome) {
   const Experiment claim = claim_with(kBelief).value();
   const Series series{"", {{"E1", "Safety", ""}, {"E2", "Outline", ""}}};
   const std::vector<MeasuredClaim> claims = {{claim, {{with_violations(claim, {})}, {}}}};
-  EXPECT_THAT(render_claims_markdown(series, claims, "all"),
-              AllOf(HasSubstr("## Corrections"), HasSubstr("|[E1 Safety](all/episode.E1.md)|1 corrected|"),
-                    HasSubstr("|[E2 Outline](all/episode.E2.md)|see its page|")));
+  EXPECT_THAT(
+      render_claims_markdown(series, claims, "all"),
+      AllOf(HasSubstr(
+                "|E1|It is a mistake to believe: [It is safe.](all/safe.md)|**Corrected, only simulated.** "),
+            HasSubstr("|[E1 Safety](all/episode.E1.md)|1 corrected|"),
+            HasSubstr("|[E2 Outline](all/episode.E2.md)|see its page|")));
   EXPECT_THAT(render_episode_markdown(series.episodes[1], claims, "../all.md"),
               AllOf(HasSubstr("Related, from E1"), Not(HasSubstr("orrected"))));
 }

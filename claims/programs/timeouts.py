@@ -1,0 +1,45 @@
+#!/usr/bin/env python3
+"""n1 calls n2, which calls n3, n4 and n5 in sequence. n2 goes on without an answer that comes too late."""
+from node import Body
+from parts import SETTINGS, Part, now_ms, number
+
+ANSWER_MS = 10  # of a deadline, for the way back
+
+
+class Timeouts(Part):
+    def start(self) -> None:
+        if self.name == "n1":
+            self.at_random(number("rate"), self.request)
+
+    def request(self) -> None:
+        began, wait = now_ms(), number("parent_ms")
+
+        def end(_: Body) -> None:
+            self.measure("served", 100 if now_ms() - began < wait else 0)
+            self.measure("waited", min(now_ms() - began, wait))
+
+        self.call("n2", {"type": "page", "deadline": began + wait}, end)
+
+    def on_page(self, request: Body, children: tuple[str, ...] = ("n3", "n4", "n5")) -> None:
+        wait = number("child_ms")
+        if SETTINGS["passes_deadline"] == "yes":
+            wait = min(wait, request["deadline"] - ANSWER_MS - now_ms())
+        if not children or wait <= 0:
+            self.reply(request)
+            return
+        is_open = True
+
+        def go_on() -> None:
+            nonlocal is_open
+            if is_open:
+                is_open = False
+                self.on_page(request, children[1:])
+
+        self.call(children[0], {"type": "part"}, lambda _: go_on())
+        self.after(wait, go_on)
+
+    def on_part(self, request: Body) -> None:
+        self.reply(request)
+
+
+Timeouts().run()

@@ -1,0 +1,109 @@
+#include "controller/experiments/setup.h"
+
+#include "common/user_text.h"
+#include "controller/plan/system_kind.h"
+#include "node/protocols/catalog.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstring>
+
+namespace ordeal::experiments {
+namespace {
+
+Tree written_plan(const Variant& variant) {
+  return read_tree(variant.text, "").value();
+}
+
+Tree whole_plan(const Variant& variant) {
+  Plan plan = variant.plan;
+  const Tree written = written_plan(variant);
+  const ProtocolRow* protocol = find_protocol(plan.protocol);
+  if (plan.maelstrom) {
+    plan.maelstrom->bin = written.at("maelstrom").at("bin").text;
+  } else if (system_kind(plan).has_folder) {
+    const Tree& system = written.at("system");
+    plan.system.folder = system.is_map() ? system.at("folder").text : system.text;
+  } else if (protocol != nullptr) {
+    for (const CoreSetting& setting : protocol->settings) {
+      if (!setting.usual.empty()) plan.node_flags.emplace(setting.name, setting.usual);
+    }
+  }
+  Tree whole = read_tree(print_plan(plan), "").value();
+  const bool has_no_clients = whole.at("maelstrom").at("workload").text == "none";
+  std::erase_if(whole.items, [&](const Tree& part) {
+    return part.key == "name" || part.key == "stop_at_violation" ||
+           (!part.is_scalar() && part.items.empty()) ||
+           (has_no_clients && (part.key == "load" || part.key == "client"));
+  });
+  return whole;
+}
+
+/// On one line.
+std::string flow_yaml(const Tree& tree) {
+  if (tree.is_null()) return "~";
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || std::strchr("-=./_", c); };
+  if (tree.is_scalar())
+    return tree.plain || (!tree.text.empty() && std::ranges::all_of(tree.text, is_plain))
+               ? tree.text
+               : fmt::format("{:?}", tree.text);
+  std::vector<std::string> parts;
+  parts.reserve(tree.items.size());
+  for (const Tree& item : tree.items)
+    parts.push_back((tree.is_map() ? item.key + ": " : "") + flow_yaml(item));
+  return fmt::format("{}{}{}", tree.is_map() ? '{' : '[', fmt::join(parts, ", "), tree.is_map() ? '}' : ']');
+}
+
+/// Adds the changes, as an experiment file writes them, that turn `from` into `to`.
+void add_changes(const Tree& from, const Tree& to, const std::string& path,
+                 std::vector<std::string>& changes) {
+  const auto below = [&](const std::string& key) { return path.empty() ? key : path + "." + key; };
+  if (from.is_map() && to.is_map()) {
+    for (const Tree& item : to.items) add_changes(from.at(item.key), item, below(item.key), changes);
+    for (const Tree& item : from.items) {
+      if (to.find(item.key) == nullptr) changes.push_back(below(item.key) + ": ~");
+    }
+  } else if (from.is_list() && to.is_list() && from.items.size() == to.items.size()) {
+    for (std::size_t i = 0; i < to.items.size(); ++i)
+      add_changes(from.items[i], to.items[i], below(std::to_string(i)), changes);
+  } else if (flow_yaml(from) != flow_yaml(to)) {
+    changes.push_back(fmt::format("{}: {}", path, flow_yaml(to)));
+  }
+}
+
+std::string other_plans(const Tree& first, const Experiment& experiment, std::string_view heading) {
+  std::string lines;
+  for (std::size_t plan = 0; plan < experiment.plans.size(); ++plan) {
+    std::vector<std::string> changes;
+    add_changes(first, whole_plan(experiment.plans[plan]), "", changes);
+    if (changes.empty()) continue;
+    const Trial& trial = *std::ranges::find_if(
+        experiment.trials, [&](const Trial& each) { return each.plan == plan || each.baseline == plan; });
+    const bool is_control = experiment.rules[trial.rule].control;
+    const std::string cell = is_control ? "control" : experiment.cells[trial.cell].label();
+    const std::string role = trial.plan == plan ? cell : cell.empty() ? "baseline" : cell + ", baseline";
+    lines += fmt::format("#   {}{{{}}}\n", role.empty() ? "" : terminal_text(role, 200) + ": ",
+                         fmt::join(changes, ", "));
+  }
+  return lines.empty() ? "" : fmt::format("# {}:\n{}", heading, lines);
+}
+
+}  // namespace
+
+std::string setup_text(const Experiment& experiment, const Experiment* rival) {
+  const Tree first = whole_plan(experiment.plans.front());
+  std::string text;
+  for (const Tree& part : first.items) text += fmt::format("{}: {}\n", part.key, flow_yaml(part));
+  text += other_plans(first, experiment, "The other plans change this");
+  return rival == nullptr ? text
+                          : text + other_plans(first, *rival, "Those of the other setting change this");
+}
+
+std::string program_of(const Experiment& experiment) {
+  return written_plan(experiment.plans.front()).at("maelstrom").at("bin").text;
+}
+
+}  // namespace ordeal::experiments
