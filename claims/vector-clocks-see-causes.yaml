@@ -33,4 +33,6 @@ controls:
 rival:
   with: {maelstrom.args.0: writes_per_second=0.2, time_limit: 250s}
   expect: refuted
-  finding: With a write every 5 s, Lamport timestamps were wrong for only {lamport} %, because few writes were concurrent.
+  finding: >-
+    With a write every 5 s, Lamport timestamps were wrong for {lamport} % in the median run, because writes were
+    seldom concurrent.

@@ -33,10 +33,11 @@ Tree whole_plan(const Variant& variant) {
     }
   }
   Tree whole = read_tree(print_plan(plan), "").value();
+  const bool is_built_in = !plan.maelstrom && !system_kind(plan).has_folder;
   const bool has_no_clients = whole.at("maelstrom").at("workload").text == "none";
   std::erase_if(whole.items, [&](const Tree& part) {
     return part.key == "name" || part.key == "stop_at_violation" ||
-           (!part.is_scalar() && part.items.empty()) ||
+           (!part.is_scalar() && part.items.empty()) || (part.key == "protocol" && !is_built_in) ||
            (has_no_clients && (part.key == "load" || part.key == "client"));
   });
   return whole;
