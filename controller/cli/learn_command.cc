@@ -83,6 +83,8 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
       ->delimiter(',')
       ->allow_extra_args(false);
   add_salt_option(*grade, options);
+  grade->add_flag("--require-virtual-time", options.needs_virtual_time,
+                  "Fail a lab's program that runs only in real time. Default: skip its search.");
   add_number(*grade, "--jobs", {1, 256}, options.jobs, "Grade N students at once. Default: 1.");
   add_text(*grade, "--name", "NAME", options.name,
            "Grade a single submission under this name. Default: the name in its student.yaml.");
@@ -187,6 +189,7 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
   learn::ScratchFolders scratch;
   const Result<std::vector<learn::Submission>> submissions = submissions_to_grade(options, scratch);
   if (!submissions.ok()) return submissions.error();
+  for (learn::Lesson& lesson : syllabus->lessons) lesson.needs_virtual_time |= options.needs_virtual_time;
   if (options.only.empty()) drop_unstarted_optional_lessons(*syllabus, *submissions);
 
   int code = kExitValid;

@@ -29,6 +29,7 @@ struct LearnCommandOptions {
   std::string output;
   std::string salt;  ///< also of check
   std::uint32_t jobs = 1;
+  bool needs_virtual_time = false;
   std::vector<std::string> only;  ///< numbers and ranges
 };
 

@@ -187,9 +187,10 @@ Result<int> check_for_student(OpenCourse& course, const learn::Work& work,
     if (outcome == learn::Outcome::kPassed) ++steps_passed;
     // "passed" would suggest that a prediction is right.
     const char* done = std::holds_alternative<learn::PredictStep>(step.task) ? "recorded" : "passed";
-    const char* word = outcome == learn::Outcome::kPassed   ? done
-                       : outcome == learn::Outcome::kFailed ? "NOT YET"
-                                                            : "CANNOT RUN";
+    const char* word = outcome == learn::Outcome::kPassed       ? done
+                       : outcome == learn::Outcome::kFailed     ? "NOT YET"
+                       : result.problem == learn::kInconclusive ? "INCONCLUSIVE"
+                                                                : "CANNOT RUN";
     fmt::print("{}\n{}", word, learn::explain(result, 5));
   }
   learn::LessonProgress& state = course.progress.by_lesson[lesson.number];

@@ -14,6 +14,7 @@
 #include "controller/ticks/explain.h"
 #include "controller/ticks/program_checks.h"
 #include "controller/ticks/shrink.h"
+#include "controller/ticks/variation.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
@@ -25,7 +26,8 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr double kProgramShrinkSeconds = 60;
+/// Of all tries together. A Python node takes about a minute for them.
+constexpr std::uint64_t kProgramShrinkSteps = 500'000;
 constexpr std::size_t kStoryStepsMax = 60;
 
 Result<ticks::Schedule> schedule_of(const SimCommandOptions& options) {
@@ -84,10 +86,10 @@ int shrink_program_run(const SimCommandOptions& options, ticks::Simulator& simul
   const std::string& file = options.shrink.value();
   const MonotonicTime begin = os::monotonic_now();
   campaign::end_at_next_chance();
-  fmt::print("shrinking {} steps, for at most {:.0f}s\n", failed.result.events, kProgramShrinkSeconds);
+  fmt::print("shrinking {} steps. Ctrl-C keeps the smallest schedule so far\n", failed.result.events);
   std::fflush(stdout);
-  const Result<ticks::Schedule> small = ticks::shrink(simulator, failed, [&](std::uint64_t /*steps*/) {
-    return campaign::interrupted() || wall_seconds_since(begin) > kProgramShrinkSeconds;
+  const Result<ticks::Schedule> small = ticks::shrink(simulator, failed, [&](std::uint64_t steps) {
+    return campaign::interrupted() || steps > kProgramShrinkSteps;
   });
   Result<ticks::Run> run = small.ok() ? simulator.run(failed.result.seed, small->steps) : small.error();
   if (!run.ok()) return sim_failed(run.error());
@@ -126,7 +128,9 @@ int follow_up_run(const SimCommandOptions& options, ticks::Simulator& simulator,
 int run_one_schedule(const SimCommandOptions& options) {
   const ticks::Schedule& schedule = options.program->schedule;
   ticks::Simulator simulator(options.program->program, schedule.setup);
-  Result<ticks::Run> run = simulator.run_checked(schedule.seed.value_or(1), schedule.steps);
+  const std::uint64_t seed = schedule.seed.value_or(1);
+  Result<ticks::Run> run = schedule.steps ? simulator.run_checked(seed, schedule.steps)
+                                          : ticks::search_seed(simulator, seed, campaign::interrupted);
   if (!run.ok()) return sim_failed(run.error());
   sim::SimResult& result = run->result;
   if (run->skipped > 0) {
@@ -186,7 +190,7 @@ campaign::SeedRunner make_seed_runner(const SimCommandOptions& options) {
   const auto simulator =
       std::make_shared<ticks::Simulator>(options.program->program, options.program->schedule.setup);
   return [simulator](std::uint64_t seed) -> Result<sim::SimResult> {
-    Result<ticks::Run> run = simulator->run_checked(seed);
+    Result<ticks::Run> run = ticks::search_seed(*simulator, seed, campaign::interrupted);
     if (!run.ok()) return run.error();
     return std::move(run->result);
   };
@@ -194,7 +198,7 @@ campaign::SeedRunner make_seed_runner(const SimCommandOptions& options) {
 
 int follow_up_program_failure(const SimCommandOptions& options, std::uint64_t seed, SimEnding& ending) {
   ticks::Simulator simulator(options.program->program, options.program->schedule.setup);
-  const Result<ticks::Run> run = simulator.run_checked(seed);
+  const Result<ticks::Run> run = ticks::search_seed(simulator, seed, [] { return false; });
   if (!run.ok()) return sim_failed(run.error());
   if (run->result.bad()) return follow_up_run(options, simulator, *run, ending);
   fmt::print(

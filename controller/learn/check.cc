@@ -125,7 +125,13 @@ StepResult check_step(const Work& work, const Step& step, const Variables& varia
   const Result<std::string> packed = run_isolated(job, step.time_limit);
   if (packed.ok()) return unpack_result(*packed);
   StepResult result = cannot_run(packed.error().message);
-  if (packed.error().code == ErrorCode::kUnavailable) {
+  if (packed.error().code == ErrorCode::kUnavailable && std::holds_alternative<SearchStep>(step.task)) {
+    // A node that hangs has failed long before, so this one is only slow.
+    result = inconclusive(
+        fmt::format("It was stopped after {} s of processor time or waiting. Make each step of your "
+                    "program faster, or have the exercise's `seconds` raised.",
+                    step.time_limit.ms() / 1000));
+  } else if (packed.error().code == ErrorCode::kUnavailable) {
     result = failed(
         "timeout",
         fmt::format("This step was stopped after {} s. Look for an endless loop, or shorten your plan.",

@@ -24,7 +24,9 @@ std::string notes_of(const Grade& grade) {
   std::vector<std::string> notes = grade.notes;
   for (const StepGrade& step : grade.steps) {
     if (step.result.outcome == Outcome::kCannotRun)
-      notes.push_back(fmt::format("Step {} could not run on this machine.", step_number(step)));
+      notes.push_back(fmt::format(
+          "Step {} {}.", step_number(step),
+          step.result.problem == kInconclusive ? "is inconclusive" : "could not run on this machine"));
     // A slip in a file can cost the points for right work.
     if (const std::string& why = step.result.message;
         step.result.problem == "unreadable" && step.points_max > 0)

@@ -1,6 +1,6 @@
 #include "controller/learn/isolate.h"
 
-#include "os/clocks.h"
+#include "controller/ticks/work_clock.h"
 #include "os/end_signals.h"
 #include "os/files.h"
 #include "os/pipe.h"
@@ -16,7 +16,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
-#include <sstream>
 
 namespace ordeal::learn {
 namespace {
@@ -44,16 +43,8 @@ Error no_room_to_work() {
 /// False if this process has no child that it may kill.
 bool kill_own_children() {
   bool any = false;
-  std::error_code error;
-  for (fs::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
-    const Result<std::string> stat = os::read_file(at->path() / "stat");
-    pid_t pid = 0;
-    if (!stat.ok() || !(std::istringstream(*stat) >> pid)) continue;
-    // "PID (NAME) STATE PARENT ...", where NAME may contain anything.
-    std::istringstream rest(stat->substr(stat->rfind(')') + 1));
-    char state = 0;
-    pid_t parent = 0;
-    if (rest >> state >> parent && parent == ::getpid() && ::kill(pid, SIGKILL) == 0) any = true;
+  for (const ticks::ProcessState& process : ticks::list_processes()) {
+    if (process.parent == ::getpid() && ::kill(process.pid, SIGKILL) == 0) any = true;
   }
   return any;
 }
@@ -82,12 +73,11 @@ void end_descendants() {
 }
 
 int await_job(pid_t job, const sigset_t& signals, Duration limit) {
-  const MonotonicTime deadline = os::monotonic_now() + limit;
+  ticks::WorkClock clock(::getpid());
   for (;;) {
     if (int status = 0; ::waitpid(job, &status, WNOHANG) == job) return status == 0 ? kJobDone : kJobCrashed;
-    const std::int64_t left = (deadline - os::monotonic_now()).ns();
-    if (left <= 0) return kJobLate;
-    const timespec wait{left / 1'000'000'000, left % 1'000'000'000};
+    if (clock.elapsed() >= limit) return kJobLate;
+    const timespec wait{0, ticks::WorkClock::kPeriod.ns()};
     const int signal = ::sigtimedwait(&signals, nullptr, &wait);
     if (signal > 0 && signal != SIGCHLD) return kJobCrashed;
   }

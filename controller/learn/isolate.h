@@ -18,8 +18,8 @@ namespace ordeal::learn {
 inline constexpr std::size_t kIsolatedBytesMax = 16'000;
 
 /// `job` gets an empty folder. On return the folder and all descendants of the job are gone, also those that
-/// left its session. kUnavailable: the limit passed. kIndeterminate: the job crashed or was killed. Any other
-/// error: it could not be started. Requires: no other thread.
+/// left its session. kUnavailable: the limit passed, by a ticks::WorkClock. kIndeterminate: the job crashed
+/// or was killed. Any other error: it could not be started. Requires: no other thread.
 [[nodiscard]] Result<std::string> run_isolated(
     const std::function<std::string(const std::filesystem::path&)>& job, Duration limit);
 

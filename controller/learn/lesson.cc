@@ -217,6 +217,7 @@ Task read_search(const YamlNode& node, const std::string& path, const Lesson& le
   read_keys(node, path, {"plan"},
             {value_field("plan", plan, read_name, lesson.folder / "start"),
              value_field("steps", step.steps, read_count),
+             value_field("varied_steps", step.varied_steps, read_number),
              value_field("real_time", step.real_time, read_name, lesson.folder / "start")});
   const ticks::Schedule schedule =
       yaml::value_or_fail(ticks::load_schedule(lesson.folder / "start" / plan), node, path + ".plan");
@@ -296,6 +297,7 @@ Result<Lesson> load_lesson(const fs::path& folder, std::uint32_t number) {
         read_keys(root, "", {"title"},
                   {text_field("version", version), text_field("title", lesson.title),
                    yaml::boolean_field("optional", lesson.optional),
+                   yaml::boolean_field("require_virtual_time", lesson.needs_virtual_time),
                    list_field("samples", lesson.samples, read_sample, folder / "given"),
                    list_field("steps", lesson.steps, read_step, std::cref(lesson))});
         if (lesson.steps.empty()) refuse(root, "", "steps", "must list at least one step");

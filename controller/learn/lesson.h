@@ -112,6 +112,7 @@ struct SearchStep {
   std::uint64_t steps =
       0;  ///< of all schedules together, so that a grade does not depend on the machine's speed
   std::string real_time;  ///< in start/: the plan of a ClusterStep for other programs; empty: they pass
+  std::uint64_t varied_steps = 0;  ///< of the systematic search, which follows
 };
 
 /// A hint for a known wrong answer. It applies when all of its nonempty conditions hold.
@@ -152,6 +153,7 @@ struct Lesson {
   std::vector<Sample> samples;
   std::vector<Step> steps;
   bool optional = false;  ///< by default, it is graded only if a student of the class has started it
+  bool needs_virtual_time = false;  ///< a program without it fails each script and search
 };
 
 struct Syllabus {

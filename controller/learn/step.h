@@ -18,7 +18,7 @@ namespace ordeal::learn {
 enum class Outcome : std::uint8_t {
   kPassed,
   kFailed,
-  kCannotRun,  ///< this machine or the lesson is at fault, not the student
+  kCannotRun,  ///< this machine, a limit or the lesson is at fault, not the student
 };
 
 struct StepResult {
@@ -37,6 +37,11 @@ struct StepResult {
 }
 [[nodiscard]] inline StepResult cannot_run(std::string message) {
   return {.outcome = Outcome::kCannotRun, .message = std::move(message)};
+}
+/// The problem of a search that hit a limit before it found a failure.
+inline constexpr const char* kInconclusive = "inconclusive";
+[[nodiscard]] inline StepResult inconclusive(const std::string& why) {
+  return {Outcome::kCannotRun, kInconclusive, "The search is inconclusive. " + why};
 }
 
 struct StepContext {

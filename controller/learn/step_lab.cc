@@ -9,6 +9,7 @@
 #include "controller/store/store.h"
 #include "controller/ticks/explain.h"
 #include "controller/ticks/shrink.h"
+#include "controller/ticks/variation.h"
 #include "os/files.h"
 #include "os/percent.h"
 
@@ -58,9 +59,12 @@ StepResult explain_cluster_run(const campaign::RunResult& run, bool kept) {
   return failed(std::string(to_text(record.verdict)), text, record.headline.kind);
 }
 
-/// Shrinks the run if a student is going to read it.
+/// For a run that is not valid. Shrinks it if a student is going to read it.
 StepResult explain_search(ticks::Simulator& simulator, const ticks::Run& found,
                           const std::filesystem::path& keep) {
+  if (!found.result.bad())
+    return inconclusive(
+        fmt::format("With seed {}, the run is unknown: {}.", found.result.seed, found.result.why));
   Result<ticks::Run> run = found;
   if (!keep.empty() && ticks::can_shrink(found)) {
     const auto small =
@@ -103,14 +107,14 @@ StepResult run_cluster(const ClusterStep& step, const StepContext& context,
   options.place = env::find_place(env::pipes::kPlaceName);
   options.store = (context.keep.empty() ? context.scratch : context.keep) / "store";
   std::string notes;
-  int inconclusive = 0;
+  int undecided = 0;
   for (std::uint64_t valid = 0; valid < step.runs; options.plan.seed = options.seed() + 1) {
     const Result<campaign::RunResult> run = campaign::run_campaign(options);
     if (!run.ok()) return cannot_run(run.error().message);
     const report::RunVerdict verdict = run->verdict.verdict;
     if (verdict == report::RunVerdict::kValid) {
       ++valid;
-    } else if (verdict == report::RunVerdict::kInvalid || ++inconclusive == kLabTries) {
+    } else if (verdict == report::RunVerdict::kInvalid || ++undecided == kLabTries) {
       return explain_cluster_run(*run, !context.keep.empty());
     }
     notes += fmt::format("With seed {}, the run is {}.\n", options.seed(), to_text(verdict));
@@ -122,11 +126,18 @@ std::string real_time_note(const LabProgram& lab) {
   return fmt::format("Your program runs in real time, because {}. See virtual-time.md.\n", lab.why_real_time);
 }
 
+/// For the steps that can run in virtual time.
+Result<StepResult> build_for_virtual_time(const StepContext& context, LabProgram& lab) {
+  Result<StepResult> built = build_lab_program(context, lab);
+  if (lab.why_real_time.empty() || !context.work.lesson->needs_virtual_time) return built;
+  return failed("real-time", "This course requires virtual time. " + real_time_note(lab));
+}
+
 }  // namespace
 
 Result<StepResult> run_step(const ScriptStep& step, const StepContext& context) {
   LabProgram lab;
-  Result<StepResult> result = build_lab_program(context, lab);
+  Result<StepResult> result = build_for_virtual_time(context, lab);
   if (!result.ok() || result->outcome != Outcome::kPassed) return result;
   const script::Time time = lab.why_real_time.empty() ? script::Time::kVirtual : script::Time::kReal;
   int plays = 0;
@@ -154,7 +165,7 @@ Result<StepResult> run_step(const ClusterStep& step, const StepContext& context)
 
 Result<StepResult> run_step(const SearchStep& step, const StepContext& context) {
   LabProgram lab;
-  Result<StepResult> built = build_lab_program(context, lab);
+  Result<StepResult> built = build_for_virtual_time(context, lab);
   if (!built.ok() || built->outcome != Outcome::kPassed) return built;
   if (!lab.why_real_time.empty()) {
     StepResult result =
@@ -168,13 +179,16 @@ Result<StepResult> run_step(const SearchStep& step, const StepContext& context) 
   for (; steps < step.steps; ++seed) {
     const Result<ticks::Run> run = simulator.run_checked(seed);
     if (!run.ok()) return cannot_run(run.error().message);
-    if (run->result.bad()) return explain_search(simulator, *run, context.keep);
-    if (run->result.outcome != sim::Outcome::kGood)
-      return failed("unknown", fmt::format("With seed {}, the run is unknown: {}.", seed, run->result.why),
-                    run->result.kind);
+    if (run->result.outcome != sim::Outcome::kGood) return explain_search(simulator, *run, context.keep);
     steps += run->turns.size();
   }
-  return passed(fmt::format("{} schedules with {} steps are valid.", seed - context.work.sweep_seed, steps));
+  const Result<ticks::Varied> varied =
+      ticks::vary_runs(simulator, seed, [&](std::uint64_t taken) { return taken >= step.varied_steps; });
+  if (!varied.ok()) return cannot_run(varied.error().message);
+  if (const std::optional<ticks::Run>& failure = varied->failure)
+    return explain_search(simulator, *failure, context.keep);
+  return passed(fmt::format("{} schedules with {} steps are valid.",
+                            seed - context.work.sweep_seed + varied->runs, steps + varied->steps));
 }
 
 }  // namespace ordeal::learn

@@ -6,7 +6,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/env/pipes/envelope.h"
-#include "os/clocks.h"
+#include "controller/ticks/work_clock.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -24,9 +24,22 @@ namespace ordeal::ticks {
 namespace {
 
 constexpr std::size_t kLogBytesKept = 8000;
+constexpr std::size_t kTurnValuesMax = kValuesMax / 4;
 constexpr std::int64_t kTimerMsMax = 1'000'000'000;
 
 }  // namespace
+
+std::size_t count_values(std::string_view text) {
+  return std::ranges::count_if(text, [](char c) { return c == ',' || c == '[' || c == '{'; });
+}
+
+Violation too_many_values() {
+  return {
+      "event-limit",
+      fmt::format(
+          "the nodes printed more than {} JSON values in this run, or {} for one input. Send and write less",
+          kValuesMax, kTurnValuesMax)};
+}
 
 bool read_pipe(const os::Fd& pipe, std::string& text) {
   std::array<char, 65536> buffer;  // NOLINT: only the part that is read is used
@@ -155,11 +168,9 @@ void Node::read_log() {
 }
 
 std::optional<Violation> Node::converse(std::string_view unsent, Output& output) {
-  // The time is counted in slices, so that a suspension of Ordeal and its nodes is not a hang.
-  constexpr Duration kSlice = milliseconds(500);
-  Duration waited;
-  MonotonicTime last_look = os::monotonic_now();
+  WorkClock clock(process_->pid());
   std::size_t bytes = 0;
+  std::size_t values = 0;
   for (bool done = false; !done;) {
     const ssize_t written = unsent.empty() ? 0 : ::write(process_->input.get(), unsent.data(), unsent.size());
     unsent.remove_prefix(written < 0 && errno == EPIPE
@@ -168,10 +179,8 @@ std::optional<Violation> Node::converse(std::string_view unsent, Output& output)
     std::array<pollfd, 3> pipes = {{{process_->output.get(), POLLIN, 0},
                                     {process_->errors.get(), POLLIN, 0},
                                     {process_->input.get(), POLLOUT, 0}}};
-    if (waited >= kTurnTimeMax) return explain_silence();
-    ::poll(pipes.data(), unsent.empty() ? 2 : 3, static_cast<int>(kSlice.ms()));
-    const MonotonicTime now = os::monotonic_now();
-    waited += std::min(now - std::exchange(last_look, now), kSlice);
+    if (clock.elapsed() >= kTurnTimeMax) return explain_silence();
+    ::poll(pipes.data(), unsent.empty() ? 2 : 3, static_cast<int>(WorkClock::kPeriod.ms()));
     if (pipes[1].revents != 0) read_log();
     if (pipes[0].revents == 0) continue;
     const std::size_t known = partial_.size();
@@ -185,6 +194,8 @@ std::optional<Violation> Node::converse(std::string_view unsent, Output& output)
       const std::string_view line = without_blanks(std::string_view(partial_).substr(start, end - start));
       start = end + 1;
       if (line.empty()) continue;
+      values += count_values(line);
+      if (values > kTurnValuesMax) return too_many_values();
       if (auto violation = take_line(line, output, done)) return violation;
     }
     partial_.erase(0, start);
@@ -200,10 +211,9 @@ Violation Node::explain_silence() {
   const std::string quote = quote_log(log_);
   if (const std::optional<std::string> end = process_->ended())
     return {"node-crash", fmt::format("{} {}.{}", name_, *end, quote)};
-  return {"hang",
-          fmt::format("{} did not print `done` within {} s of real time. Look for an endless loop or a "
-                      "sleep, and end and flush each line.{}",
-                      name_, kTurnTimeMax.ms() / 1000, quote)};
+  return {"hang", fmt::format("{} did not print `done` within {} s. Look for an endless loop or a "
+                              "sleep, and end and flush each line.{}",
+                              name_, kTurnTimeMax.ms() / 1000, quote)};
 }
 
 Violation Node::refuse(std::string_view what, std::string_view line) const {
@@ -227,6 +237,9 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   output.text.append(line).append("\n");
   if (lines_left_ == 0) return std::nullopt;
   --lines_left_;
+  output.effects.push_back(members.contains("sync")    ? Effect::kSync
+                           : members.contains("write") ? Effect::kWrite
+                                                       : Effect::kMessage);
   if (members.contains("sync")) {
     syncing_ = writes_.size();
     if (!has_sent_) make_durable(syncing_);

@@ -20,8 +20,10 @@
 namespace ordeal::ticks {
 
 // What a node may take for one input.
-inline constexpr Duration kTurnTimeMax = seconds(10);  ///< of real time
+inline constexpr Duration kTurnTimeMax = seconds(10);  ///< by a WorkClock
 inline constexpr std::size_t kTurnBytesMax = std::size_t{8} << 20;
+/// For one input, and for a run. A JSON value of two bytes takes about sixty in memory.
+inline constexpr std::size_t kValuesMax = 4'000'000;
 
 struct Program {
   std::vector<std::string> command;
@@ -50,10 +52,13 @@ struct View {
   std::vector<std::string> log;       ///< the new lines of standard error
 };
 
+enum class Effect : std::uint8_t { kMessage, kWrite, kSync };
+
 /// The node's reaction to one input.
 struct Output {
   std::vector<Printed> messages;
-  std::string text;  ///< all of it that must repeat: the messages, the writes and the timer
+  std::vector<Effect> effects;  ///< of each line that counts
+  std::string text;             ///< all of it that must repeat: the messages, the writes and the timer
   std::optional<Violation> violation;
 };
 
@@ -132,6 +137,11 @@ class Node {
   std::size_t lines_left_ = SIZE_MAX;
   bool has_sent_ = false;  ///< in reaction to this input
 };
+
+/// An upper estimate for JSON text, which needs no memory.
+[[nodiscard]] std::size_t count_values(std::string_view text);
+/// For more than kValuesMax. Nothing is known of the run then.
+[[nodiscard]] Violation too_many_values();
 
 /// Appends what one read gives. False at the end of the stream.
 bool read_pipe(const os::Fd& pipe, std::string& text);

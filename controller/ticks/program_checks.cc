@@ -2,7 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
-#include "os/clocks.h"
+#include "controller/ticks/work_clock.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -64,9 +64,9 @@ Status check_virtual_time(const Program& program) {
                       "\n");
   std::string output;
   std::string log;
-  const MonotonicTime deadline = os::monotonic_now() + kTurnTimeMax;
+  WorkClock clock((*process)->pid());
   for (bool open = true;
-       open && os::monotonic_now() < deadline && output.size() + log.size() < kTurnBytesMax;) {
+       open && clock.elapsed() < kTurnTimeMax && output.size() + log.size() < kTurnBytesMax;) {
     std::array<pollfd, 2> pipes = {
         {{(*process)->output.get(), POLLIN, 0}, {(*process)->errors.get(), POLLIN, 0}}};
     ::poll(pipes.data(), pipes.size(), 100);

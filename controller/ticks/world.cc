@@ -100,12 +100,15 @@ void World::take(Node& node, Output output) {
   Turn& turn = run_.turns.back();
   run_.result.trace_hash = stable_hash(output.text, run_.result.trace_hash);
   bytes_ += output.text.size();
+  values_ += count_values(output.text);
   turn.is_silent = turn.is_silent && output.messages.empty();
+  if (turn.effects.empty()) turn.effects = std::move(output.effects);
   for (Printed& printed : output.messages) post(node.name(), std::move(printed));
   check_operations();
   if (output.violation) violate(*std::move(output.violation));
   if (bytes_ > kRunBytesMax)
     violate({"flood", "The nodes printed more than 64 MiB. Look for messages that multiply."});
+  if (values_ > kValuesMax) violate(too_many_values());
   if (!debug_) return;
   View view = node.view();
   const std::vector<std::string>& earlier = turn.views[node.name()].log;
@@ -273,6 +276,7 @@ void World::note_unchecked() {
 Result<Run> World::finish() && {
   if (violation_ && violation_->kind.empty()) return Error{ErrorCode::kInternal, violation_->text};
   sim::SimResult& result = run_.result;
+  if (violation_ && violation_->kind == too_many_values().kind) give_up(violation_->text);
   result.history = std::move(clients_.history);
   run_.operations = std::move(clients_.operations);
   result.events = run_.turns.size() - 1;
@@ -285,7 +289,7 @@ Result<Run> World::finish() && {
     result.beside_the_point.push_back(static_cast<sim::Mark>(i));
   // Any other violation has cut the run short. A wrong answer says more than a cluster that is stuck.
   if (!violation_ || violation_->kind == sim::kLivenessKind) check_history();
-  if (violation_ && !result.bad()) {
+  if (violation_ && !result.bad() && gave_up_.empty()) {
     result.outcome = outcome_of(*violation_);
     result.kind = violation_->kind;
     result.why = result.broken_text = violation_->text;

@@ -47,6 +47,7 @@ struct Turn {
   std::size_t operation = 0;                ///< that it began or retried
   bool is_repeat = false;                   ///< that message was not in flight
   bool is_silent = true;                    ///< it printed no message
+  std::vector<Effect> effects = {};         ///< of the node's reaction
   std::string timer_name = {};
   std::vector<std::string> lost_writes = {};
   std::map<std::string, View> views = {};  ///< by node; empty unless the run is for debugging
@@ -128,6 +129,7 @@ class World {
   std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::size_t>> links_;
   Duration now_;
   std::size_t bytes_ = 0;
+  std::size_t values_ = 0;
   std::size_t checked_lines_ = 0;  ///< of the history, by `rules_`
   std::optional<Violation> violation_;
   std::string gave_up_;

@@ -126,6 +126,6 @@ steps:
 
   - title: Elect one leader in each term under random faults
     needs_previous: true
-    search: {plan: search.yaml}
+    search: {plan: search.yaml, varied_steps: 20000}
     hints:
       - Read the steps from the last one back. Which message is older than its receiver believes?

@@ -246,7 +246,8 @@ steps:
   - title: Stay linearizable under faults
     points: 6
     needs_previous: true
-    search: {plan: search.yaml, steps: 60000, real_time: faults.yaml}
+    seconds: 600
+    search: {plan: search.yaml, steps: 60000, varied_steps: 200000, real_time: faults.yaml}
     hints:
       - Does a leader ignore replies to requests of its earlier terms? Does it reset matchIndex when it is elected again?
       - If few requests succeed, send new entries at once, and go back by many entries after a refusal.

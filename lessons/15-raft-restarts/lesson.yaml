@@ -83,7 +83,8 @@ steps:
   - title: Stay linearizable while nodes are killed
     points: 4
     needs_previous: true
-    search: {plan: search.yaml, real_time: faults.yaml}
+    seconds: 600
+    search: {plan: search.yaml, varied_steps: 150000, real_time: faults.yaml}
     hints:
       - A crash can come just after any message. Has the sync returned by then?
       - A reply can outlive a restart. Does it fit a request of the next life? Check the term of the reply too.

@@ -53,7 +53,8 @@ steps:
       - name: The leader restarts
         peers: [n2, n3]
         do:
-          - [*elect, *acknowledge, *first, *second]
+          # If both peers had the entries, a leader could commit them without its own copy.
+          - [*elect, *acknowledge, {answer: {dest: n3, type: append_entries}}, *first, *second]
           - restart: [n1]
           - [*elect, *first]
           - {<<: *read, else: A restarted node must still know which requests were applied.}
@@ -74,6 +75,7 @@ steps:
   - title: Stay linearizable while clients retry
     points: 4
     needs_previous: true
-    search: {plan: search.yaml, real_time: faults.yaml}
+    seconds: 600
+    search: {plan: search.yaml, varied_steps: 100000, real_time: faults.yaml}
     hints:
       - Find the operation that is sent again. What did its first copy do?

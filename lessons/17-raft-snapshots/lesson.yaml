@@ -93,6 +93,7 @@ steps:
   - title: Stay linearizable with snapshots
     points: 4
     needs_previous: true
-    search: {plan: search.yaml, steps: 100000, real_time: faults.yaml}
+    seconds: 600
+    search: {plan: search.yaml, steps: 100000, varied_steps: 150000, real_time: faults.yaml}
     hints:
       - A follower may have acknowledged entries that come after the snapshot. Does it still have them?

@@ -33,6 +33,7 @@ class NodeProgram {
   NodeProgram& operator=(const NodeProgram&) = delete;
   ~NodeProgram();
 
+  [[nodiscard]] pid_t pid() const { return pid_; }
   /// Goes to the whole group.
   void signal(int number) const;
   [[nodiscard]] bool stopped() const;

@@ -28,6 +28,22 @@ FORWARD = '''\
 '''
 REFUSE = '            self.reply(request, type="error", code=11)'
 
+# The leader syncs at each heartbeat, and counts its own copy only from then on.
+LATE_SYNC = [
+    ("            self.sync()\n", '            self.role == "leader" or self.sync()\n'),
+    ("        self.save()  #", '        self.role == "leader" or self.sync()\n        self.save()  #'),
+    ("sorted([len(self.log) - 1, ", "sorted([self.synced, "),
+    ("        self.next_index = dict", "        self.synced = 0\n        self.next_index = dict"),
+    ("0.1, self.send_heartbeats)", "0.1, self.beat)"),
+    ("    def become_leader(self) -> None:\n        self.become(", '''\
+    def beat(self):
+        self.sync()
+        self.synced = len(self.log) - 1
+        self.send_heartbeats()
+
+    def become_leader(self) -> None:
+        self.become(''')]
+
 # name -> (labs, edits...). The texts allow all of these.
 RIGHT = {
     "slowest gossip": ((11, 12), ("every(0.2,", "every(0.5,")),

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import unquote
 
-from lab_variants import RIGHT
+from lab_variants import LATE_SYNC, RIGHT
 
 LESSONS = Path(__file__).resolve().parents[3] / "lessons"
 RELEASED = LESSONS.parent / "tests/compatibility/0.4/lessons"
@@ -64,6 +64,15 @@ class LabTest(unittest.TestCase):
 
 
 class Sample(LabTest):
+    def setUp(self):
+        """With a short systematic search. Matrix has the whole one."""
+        super().setUp()
+        for file in shutil.copytree(LESSONS, self.root / "lessons", symlinks=True).glob("*/lesson.yaml"):
+            file.write_text(re.sub(r"varied_steps: \d+", "varied_steps: 3000", file.read_text()))
+
+    def learn(self, folder, *words, code=0):
+        return super().learn(folder, *words, "--lessons", self.root / "lessons", code=code)
+
     def test_solutions_pass(self):
         self.side_by_side(2, [(self.passes, lab, "Ada") for lab in (11, 13, 17)])
 
@@ -108,6 +117,9 @@ class Matrix(LabTest):
         language = [] if shutil.which("go") else ["--language", "python"]
         for salt in "abc":
             self.learn(self.root, "test", "--only", "11-17", "--jobs", 2, "--salt", salt, *language)
+
+    def test_a_leader_may_send_before_its_own_sync(self):
+        self.assertIn("10 of 10", self.learn(self.solve(16, "Ada", LATE_SYNC), "grade", "..", "--only", 16))
 
     def test_starters_earn_nothing(self):
         def grade(lab):
@@ -172,6 +184,23 @@ class OwnLab(LabTest):
         silent = real.replace("self.reply(request, echo", "sys.argv[1:] or self.reply(request, echo")
         self.assertIn("second try", self.check(lessons, 0, program, silent.replace('request["echo"]', "1")))
         self.check(lessons, 1, program, real.replace('request["echo"]', "len(sys.argv)"))
+
+    def test_a_search_that_hits_its_limit_is_inconclusive(self):
+        lessons = self.write_lab("seconds: 1\n  search: {plan: search.yaml, steps: 1000000}")
+        (lessons / "1-echo/start/search.yaml").write_text("{version: 1, workload: echo}")
+        self.assertIn("INCONCLUSIVE", self.check(lessons, 2))
+
+    def test_a_teacher_can_require_virtual_time(self):
+        lessons = self.script()
+        real = "import sys\n" + ECHO.replace("Echo().run()", REAL_TIME)
+        self.check(lessons, 0, source=real)
+        [course] = self.root.glob("*/course")
+        out = self.learn(course, "grade", ".", "--lessons", lessons, "--require-virtual-time")
+        self.assertRegex(out, r"(?s)0 of 1 points.*requires virtual time")
+        with open(lessons / "1-echo/lesson.yaml", "a") as file:
+            file.write("require_virtual_time: true\n")
+        self.check(lessons, 1, source=real)
+        self.check(lessons, 0)
 
     def test_a_scenario_can_end_early(self):
         actions = f"{{{ASK}, reply: {{echo: 1}}, end_if: {{echo: %s}}}}, {{expect: {{}}}}"

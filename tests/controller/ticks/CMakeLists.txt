@@ -1,3 +1,10 @@
+set(variation python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/variation_test.py)
+add_test(NAME variation_test COMMAND ${variation} Quick)
+add_test(NAME variation_long_test COMMAND ${variation} Long)
+set_tests_properties(variation_test variation_long_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>
+  ENVIRONMENT_MODIFICATION PATH=path_list_prepend:/usr/bin LABELS integration TIMEOUT 1800)
+set_tests_properties(variation_long_test PROPERTIES LABELS long)
+
 foreach(name own_node debugger)
   add_test(NAME ${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   set_tests_properties(${name}_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>

@@ -1,0 +1,29 @@
+#pragma once
+// The systematic search. It records short runs of the director, and repeats them with one change at one step:
+// a crash before or after each write, a held message, or repeated messages and requests. Steps of the same
+// kind count as one, and the changes that were tried least come first. So a rare kind of step gets as many
+// tries as a heartbeat.
+
+#include "controller/ticks/search.h"
+
+#include <functional>
+
+namespace ordeal::ticks {
+
+struct Varied {
+  std::uint64_t runs = 0;
+  std::uint64_t steps = 0;
+  std::optional<Run> failure;  ///< the first run that is not valid
+};
+
+/// `stop` gets the steps that all runs have taken so far. The runs check only safety, so there are none
+/// unless can_check_early. They depend only on the program, the setup and the seed.
+[[nodiscard]] Result<Varied> vary_runs(Simulator& simulator, std::uint64_t seed,
+                                       const std::function<bool(std::uint64_t steps)>& stop);
+
+/// All that a seed of `ordeal sim --bin` does: its random run, and for one seed in fifty the systematic
+/// search. Returns the first run that is not valid, or else the random one with the `events` of all.
+[[nodiscard]] Result<Run> search_seed(Simulator& simulator, std::uint64_t seed,
+                                      const std::function<bool()>& is_interrupted);
+
+}  // namespace ordeal::ticks

@@ -1,0 +1,114 @@
+"""The systematic search of `ordeal sim --bin`, and its limits."""
+import os
+import re
+import subprocess
+import sys
+import unittest
+
+from own_node import COUNTER, ORDEAL, NodeTest
+
+# Edits of the labs' solutions. No lab has a script for the first two.
+VOTE_BEFORE_TERM = [
+    ('            self.write("raft", ', '            self.write("vote", self.voted_for)\n'
+                                        '            self.write("raft", '),
+    ('self.restore(self.disk["raft"])', 'self.restore(self.disk["raft"] | {"voted_for": self.disk["vote"]})')]
+OLD_REPLY_CONFIRMS_READ = [
+    ("        self.next_index = dict", "        self.reads = []\n        self.next_index = dict"),
+    ("        self.waiting[len", '''\
+        if request["type"] == "read" and self.log[self.commit_index]["term"] == self.term:
+            self.reads.append((request, {self.name}))
+            return self.send_heartbeats()
+        self.waiting[len'''),
+    ('        if reply["success"]:', '''\
+        for read, heard in self.reads:
+            if peer not in heard and (heard.add(peer) or len(heard) == self.majority):
+                self.reply(read, **self.apply(read))
+        if reply["success"]:''')]
+COUNTS_AN_OLD_REPLY = [
+    (' or not request["term"] == reply["term"] == self.term', ""),
+    ("index > self.commit_index and", "len(self.log) > index > self.commit_index and"),
+    ("self.next_index[peer] = self.match_index[peer] + 1",
+     "self.next_index[peer] = min(self.match_index[peer] + 1, len(self.log))")]
+
+# Raises an exception at any fault but a delay.
+STRICT = """from node import Node
+class Strict(Node):
+    def start(self):
+        assert not self.disk
+        self.write("born", 1)
+        self.sync()
+        self.seen = set()
+    def on_hello(self, message):
+        assert (message["src"], message["msg_id"]) not in self.seen
+        self.seen.add((message["src"], message["msg_id"]))
+    def on_generate(self, request):
+        self.on_hello(request)
+        for peer in self.peers:
+            self.call(peer, {"type": "hello"}, print)
+        self.reply(request, id=f"{request['src']}/{request['msg_id']}")
+Strict().run()
+"""
+
+
+class Quick(NodeTest):
+    def test_an_old_reply_confirms_a_read(self):
+        self.solve(14, *OLD_REPLY_CONFIRMS_READ)
+        out = self.sim("--plan search.yaml --seed 50", 1)
+        self.assertIn("Stale read", out)
+        self.assertIn("Stale read", self.sim("--plan store/latest/schedule.yaml --no-store", 1))
+
+    def test_output_that_would_fill_the_memory_is_inconclusive(self):
+        for values in 200_000, 3_900_000:
+            self.write(COUNTER.replace('self.value += request["delta"]',
+                                       f"""print('{{"write": "k", "value": [' + "0," * {values} + "0]}}")"""))
+            out = self.sim("--workload g-counter --no-store", 2)
+            self.assertIn("JSON values", out)
+
+
+class Long(NodeTest):
+    def test_each_mistake_is_found_three_times_and_shrinks(self):
+        for lab, check, edits in [(15, "one-vote-a-term", VOTE_BEFORE_TERM),
+                                  (14, "linearizable|second-opinion", OLD_REPLY_CONFIRMS_READ),
+                                  (14, "commit-rule", COUNTS_AN_OLD_REPLY)]:
+            for first in 1000, 2000, 3000:
+                with self.subTest(check=check, first=first):
+                    self.solve(lab, *edits)
+                    out = self.sim(f"--plan search.yaml --seeds {first}..{first + 999} --jobs 1 --no-store "
+                                   "--shrink small.yaml", 1)
+                    self.assertRegex(out, f"failed the check ({check})")
+                    self.assertLessEqual(int(re.search(r"shrunk to (\d+) steps", out)[1]), 60)
+                    self.sim("--plan small.yaml --no-store", 1)
+
+    def test_it_uses_only_the_faults_of_the_nemesis(self):
+        self.write(STRICT)
+        out = self.sim("--workload unique-ids --nemesis partition,loss --seed 50 --no-store", 0)
+        self.assertGreater(int(re.search(r"(\d+) steps in", out)[1]), 25_000)
+
+    def test_a_seed_does_not_depend_on_the_seeds_before_it(self):
+        self.solve(17)
+        for seeds in "50..50", "45..50":
+            self.sim(f"--plan search.yaml --seeds {seeds} --jobs 1 --hashes {seeds}.txt", 0)
+        self.assertIn((self.folder / "50..50.txt").read_text(), (self.folder / "45..50.txt").read_text())
+
+    def test_a_step_that_loops_or_blocks_fails(self):
+        for line in "while True: pass", "__import__('threading').Event().wait()":
+            with self.subTest(line):
+                self.write(COUNTER.replace('self.value += request["delta"]', line))
+                self.assertIn("did not print `done`", self.sim("--workload g-counter --no-store", 1))
+
+    def test_a_step_that_waits_for_a_processor_is_not_a_hang(self):
+        # With a thirtieth of a core, this start takes 15 s.
+        self.write(COUNTER.replace("Counter().run()", "import time\nwhile time.process_time() < 0.5: pass\n"
+                                                      "Counter().run()"))
+        pin = ["taskset", "-c", str(min(os.sched_getaffinity(0)))]
+        spin = subprocess.Popen([*pin, sys.executable, "-c",
+                                 f"import os\nwhile os.getppid() == {os.getpid()}: pass"])
+        self.addCleanup(spin.wait)
+        self.addCleanup(spin.kill)
+        (self.folder / "program.yaml").write_text(f"run: {' '.join(pin)} nice -n 15 python3 -B main.py\n")
+        subprocess.run([ORDEAL, "sim", "--bin", ".", "--workload", "g-counter", "--nodes", "1", "--no-store"],
+                       cwd=self.folder, check=True)
+
+
+if __name__ == "__main__":
+    unittest.main()
