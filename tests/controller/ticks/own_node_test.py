@@ -31,13 +31,13 @@ REGISTER = """\
 from node import Node
 class Register(Node):
     def on_write(self, request):
-        self.write("value", request["value"])
+        self.disk.setdefault("value", {})[str(request["key"])] = request["value"]
+        self.write("value", self.disk["value"])
         self.sync()
-        self.disk["value"] = request["value"]
         self.reply(request)
     def on_read(self, request):
-        found = "value" in self.disk
-        self.reply(request, **({"value": self.disk["value"]} if found else {"type": "error", "code": 20}))
+        value = self.disk.get("value", {}).get(str(request["key"]))
+        self.reply(request, **({"type": "error", "code": 20} if value is None else {"value": value}))
     def on_cas(self, request):
         self.reply(request, type="error", code=10)
 Register().run()

@@ -50,6 +50,11 @@ Strict().run()
 """
 
 
+def large_writes(values):
+    return COUNTER.replace('self.value += request["delta"]',
+                           f"""print('{{"write": "k", "value": [' + "0," * {values} + "0]}}")""")
+
+
 class Quick(NodeTest):
     def test_an_old_reply_confirms_a_read(self):
         self.solve(14, *OLD_REPLY_CONFIRMS_READ)
@@ -57,12 +62,9 @@ class Quick(NodeTest):
         self.assertIn("Stale read", out)
         self.assertIn("Stale read", self.sim("--plan store/latest/schedule.yaml --no-store", 1))
 
-    def test_output_that_would_fill_the_memory_is_inconclusive(self):
-        for values in 200_000, 3_900_000:
-            self.write(COUNTER.replace('self.value += request["delta"]',
-                                       f"""print('{{"write": "k", "value": [' + "0," * {values} + "0]}}")"""))
-            out = self.sim("--workload g-counter --no-store", 2)
-            self.assertIn("JSON values", out)
+    def test_a_line_that_would_fill_the_memory_is_inconclusive(self):
+        self.write(large_writes(3_900_000))
+        self.assertIn("JSON values", self.sim("--workload g-counter --no-store", 2))
 
 
 class Long(NodeTest):
@@ -89,6 +91,10 @@ class Long(NodeTest):
         for seeds in "50..50", "45..50":
             self.sim(f"--plan search.yaml --seeds {seeds} --jobs 1 --hashes {seeds}.txt", 0)
         self.assertIn((self.folder / "50..50.txt").read_text(), (self.folder / "45..50.txt").read_text())
+
+    def test_a_run_that_would_fill_the_memory_is_inconclusive(self):
+        self.write(large_writes(900_000))
+        self.assertIn("JSON values", self.sim("--workload g-counter --no-store", 2))
 
     def test_a_step_that_loops_or_blocks_fails(self):
         for line in "while True: pass", "__import__('threading').Event().wait()":
