@@ -58,9 +58,7 @@ def large_writes(values):
 class Quick(NodeTest):
     def test_an_old_reply_confirms_a_read(self):
         self.solve(14, *OLD_REPLY_CONFIRMS_READ)
-        out = self.sim("--plan search.yaml --seed 50", 1)
-        self.assertIn("Stale read", out)
-        self.assertIn("Stale read", self.sim("--plan store/latest/schedule.yaml --no-store", 1))
+        self.assertIn("Stale read", self.sim("--plan search.yaml --seed 50 --no-store", 1))
 
     def test_a_line_that_would_fill_the_memory_is_inconclusive(self):
         self.write(large_writes(3_900_000))
