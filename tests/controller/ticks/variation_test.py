@@ -5,7 +5,7 @@ import subprocess
 import sys
 import unittest
 
-from own_node import COUNTER, ORDEAL, NodeTest
+from own_node import COUNTER, NodeTest
 
 # Edits of the labs' solutions. No lab has a script for the first two.
 VOTE_BEFORE_TERM = [
@@ -102,16 +102,14 @@ class Long(NodeTest):
 
     def test_a_step_that_waits_for_a_processor_is_not_a_hang(self):
         # With a thirtieth of a core, this start takes 15 s.
-        self.write(COUNTER.replace("Counter().run()", "import time\nwhile time.process_time() < 0.5: pass\n"
-                                                      "Counter().run()"))
+        self.write("import time\nwhile time.process_time() < 0.5: pass\n" + STRICT)
         pin = ["taskset", "-c", str(min(os.sched_getaffinity(0)))]
         spin = subprocess.Popen([*pin, sys.executable, "-c",
                                  f"import os\nwhile os.getppid() == {os.getpid()}: pass"])
         self.addCleanup(spin.wait)
         self.addCleanup(spin.kill)
         (self.folder / "program.yaml").write_text(f"run: {' '.join(pin)} nice -n 15 python3 -B main.py\n")
-        subprocess.run([ORDEAL, "sim", "--bin", ".", "--workload", "g-counter", "--nodes", "1", "--no-store"],
-                       cwd=self.folder, check=True)
+        self.sim("--workload unique-ids --nodes 1 --no-store", 0)
 
 
 if __name__ == "__main__":
