@@ -104,11 +104,13 @@ class Long(NodeTest):
         # With a thirtieth of a core, this start takes 15 s.
         self.write("import time\nwhile time.process_time() < 0.5: pass\n" + STRICT)
         pin = ["taskset", "-c", str(min(os.sched_getaffinity(0)))]
-        spin = subprocess.Popen([*pin, sys.executable, "-c",
-                                 f"import os\nwhile os.getppid() == {os.getpid()}: pass"])
-        self.addCleanup(spin.wait)
-        self.addCleanup(spin.kill)
-        (self.folder / "program.yaml").write_text(f"run: {' '.join(pin)} nice -n 15 python3 -B main.py\n")
+        spin = [*pin, sys.executable, "-c", f"import os\nwhile os.getppid() == {os.getpid()}: pass"]
+        for _ in range(30):
+            # The kernel may share a core by session, and not by process.
+            process = subprocess.Popen(spin, start_new_session=True)
+            self.addCleanup(process.wait)
+            self.addCleanup(process.kill)
+        (self.folder / "program.yaml").write_text(f"run: {' '.join(pin)} python3 -B main.py\n")
         self.sim("--workload unique-ids --nodes 1 --no-store", 0)
 
 
