@@ -4,7 +4,7 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E05]
   topic: Load and queues
-  says: A server is stable at 70 % load, and collapses at 71 %.
+  says: A server is stable at 70 % load, and begins to collapse at 71 %.
   form: always
   stance: asserts
   source: {statement: the opening}
@@ -17,7 +17,7 @@ claim:
     the load, and depends on the timeout.
   expect: refuted
   finding: >-
-    The collapse is real, but has no threshold at 71 %. With a timeout of 100 ms and three attempts, one server that
+    The transition is real, but 71 % is no constant. With a timeout of 100 ms and three attempts, one server that
     needs a random 5 ms on average collapsed within a minute in {stable.outside} at 70 % load and in {falls.within} at 71 %.
   piloted: true
   changed: The first version had no timeouts, so it could not collapse at any load.

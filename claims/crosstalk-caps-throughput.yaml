@@ -16,8 +16,8 @@ claim:
     2.78, 2.61 and 2.17 times one node's throughput for 2, 3, 5, 7 and 10 nodes. We allow a tenth more or less.
   expect: supported
   finding: >-
-    If every node confirms each request to every other, at 2 ms a message and 50 ms a request, five nodes reached
-    {five} the throughput of one, and ten only {ten}. The law gives 2.78 and 2.17.
+    In a model with the law's costs, every node confirms each request to every other, at 2 ms a message and 50 ms a
+    request. Five nodes reached {five} the throughput of one, and ten only {ten}. The law gives 2.78 and 2.17.
   piloted: true
 plan:
   nodes: 2

@@ -17,6 +17,7 @@ claim:
   finding: >-
     Among 400 services that call each other at random and have no fallback, one failure took down {sparse:0.5 calls each} %
     if each makes 0.5 calls on average, {dense:2 calls each} % with 2, and {dense:4 calls each} % with 4.
+    These are medians, and a failure can die out at any density.
   piloted: true
 plan:
   nodes: 2

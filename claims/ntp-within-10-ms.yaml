@@ -15,7 +15,8 @@ claim:
     about a seventh of the mean delay. A difference that all samples share cannot be seen at all.
   expect: supported
   finding: >-
-    With exponentially distributed delays that are the same both ways, the mean error was {error:10 ms delay} ms for a
+    In a model of NTP's filter, with exponentially distributed delays that are the same both ways,
+    the mean error was {error:10 ms delay} ms for a
     delay of 10 ms, and {error:50 ms delay} ms for one of 50 ms.
   piloted: true
 plan:

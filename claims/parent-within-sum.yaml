@@ -17,7 +17,7 @@ claim:
   expect: supported
   finding: >-
     A service with three calls in sequence, each with 200 ms and a fallback, served {served} % within its caller's
-    deadline of 500 ms, with one to three of them frozen.
+    deadline of 500 ms, with one to three of them frozen. The caller passed that deadline on.
   piloted: true
 setup: n1 calls n2, which calls n3, n4 and n5 one after another.
 plan:

@@ -13,11 +13,12 @@ claim:
     and a timeout of 300 ms then give 0.67.
   theory: >-
     While the server is behind, each request is sent three times. So a backlog grows for good only if three times the
-    load exceeds the capacity. The formula has the right factor, but lacks the load.
+    load exceeds the capacity. The formula thus gives the share of all loads at which a stall causes a collapse. Above
+    0.5, that includes every server that is at least half loaded, but not every idler one.
   expect: refuted
   finding: >-
-    The danger is real, but depends on the load. With a retry every 100 ms and a timeout of 300 ms, a server that
-    needs 5 ms on average served {served:20 % load} % after a stall at 20 % load, and {served:40 % load} % at 40 %.
+    The warning holds for a busy server, but not at every load. With a retry every 100 ms and a timeout of 300 ms, a
+    server that needs 5 ms on average served {served:20 % load} % after a stall at 20 % load, and {served:40 % load} % at 40 %.
   piloted: true
 setup: >-
   One server can answer 200 requests a second, and serves every copy of a request. It is frozen for 1 s. It has

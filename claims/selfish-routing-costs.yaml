@@ -3,7 +3,7 @@ name: selfish-routing-costs
 claim:
   episodes: [S1.E08]
   topic: Load balancing
-  says: If each request takes the route that is quickest for itself, all are slower than they could be.
+  says: If each request takes the route that is quickest for itself, the mean latency is higher than it could be.
   form: when
   stance: asserts
   source: {statement: the opening and part 2}

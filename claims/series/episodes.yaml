@@ -45,6 +45,7 @@ episodes:
       - >-
         Two hours is not TCP's default timeout. It is the idle time before the first keep-alive probe, and a socket sends none
         unless it is asked to. Linux gives up on unacknowledged data after about 15 minutes. See tcp(7).
+        So the episode's warning holds: an idle connection can wait forever.
   S2.E21 to S2.E24: {topic: More resilience patterns, untested: "The outline has no text for these."}
   S2.E25: {topic: Load balancing, untested: "Active health checks, anycast."}
   S2.E26:
