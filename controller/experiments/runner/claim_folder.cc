@@ -49,6 +49,12 @@ Status write_in_new_folder(const std::filesystem::path& file, const std::string&
   return os::replace_file(file, content, os::Durable::kNo);
 }
 
+Status write_curves(const MeasuredClaim& claim, const std::filesystem::path& pages) {
+  const std::string svg = curves_plot(claim.experiment, claim.shown());
+  if (svg.empty()) return {};
+  return write_in_new_folder(pages / (claim.experiment.name + ".curve.svg"), svg + "\n");
+}
+
 }  // namespace
 
 std::vector<MeasuredClaim*> ClaimFolder::claims_and_rivals() {
@@ -124,11 +130,8 @@ Status write_markdown(const ClaimFolder& folder, const std::filesystem::path& fi
     Status written = write_in_new_folder(pages / (name + ".md"), render_claim_markdown(claim, index));
     const std::string svg = checks_plot(claim.experiment, claim.shown());
     if (written.ok() && !svg.empty()) written = write_in_new_folder(pages / (name + ".svg"), svg + "\n");
-    for (const MeasuredClaim* each : {&claim, claim.rival.empty() ? nullptr : &claim.rival.front()}) {
-      const std::string curves = each == nullptr ? "" : curves_plot(each->experiment, each->shown());
-      if (written.ok() && !curves.empty())
-        written = write_in_new_folder(pages / (each->experiment.name + ".curve.svg"), curves + "\n");
-    }
+    if (written.ok()) written = write_curves(claim, pages);
+    if (written.ok() && !claim.rival.empty()) written = write_curves(claim.rival.front(), pages);
     if (!written.ok()) return written;
   }
   for (const Episode& episode : folder.series.episodes) {

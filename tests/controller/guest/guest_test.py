@@ -306,8 +306,7 @@ class Faults(Guest):
         self.assertIn("sleep 5  # Until the cluster serves", (self.top / "racer-bug/issue.md").read_text())
 
     def test_shrink_removes_a_fault_that_the_race_does_not_need(self):
-        plan = {"version": 1, "faults": {"events": [fault("100ms", "100ms", "pause", target="n1")]}}
-        (self.top / "plan.yaml").write_text(json.dumps(plan))
+        self.plan("1s", fault("100ms", "100ms", "pause", target="n1"), load={"concurrency": 4, "rate": 400})
         self.ordeal(1, *self.racer("--plan", "plan.yaml", "--seeds", "1..40"))
         run = self.latest.resolve()
         said = self.ordeal(0, "shrink", run, "--runs", 2)
