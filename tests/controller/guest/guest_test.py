@@ -121,10 +121,10 @@ class Short(Guest):
 
 
 class Exact(Guest):
-    def check(self, program, *events, options=(), codes=(0,), **more):
+    def check(self, program, *events, options=(), codes=(0,), length="4s", **more):
         if not list(Path("/").glob(program)):
             self.skipTest(f"/{program} is not installed")
-        command = *self.plan("4s", *events, **more), *options
+        command = *self.plan(length, *events, **more), *options
         self.ordeal(codes, *command, "--seed", 2)
         other = self.history()
         self.ordeal(codes, *command, "--seed", 1)
@@ -137,7 +137,7 @@ class Exact(Guest):
         self.check("bin/sh", fault("200ms", "700ms", "partition", shape="isolate-one", target="leader"),
                    fault("1200ms", "500ms", "packets", shape="loss", target="n3"),
                    fault("2s", "500ms", "clock", shape="jump-forward", target="n3"),
-                   fault("3s", "500ms", "power", target="n2"), nodes=3)
+                   fault("3s", "500ms", "power", target="n2"), length="7s", nodes=3)
 
     def test_etcd(self):
         self.check("usr/bin/etcd",
