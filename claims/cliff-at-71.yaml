@@ -17,7 +17,7 @@ claim:
     the load, and depends on the timeout.
   expect: refuted
   finding: >-
-    The transition is real, but 71 % is no constant. With a timeout of 100 ms and three attempts, one server that
+    The transition is real, but 71 % is not a constant. With a timeout of 100 ms and three attempts, one server that
     needs a random 5 ms on average collapsed within a minute in {stable.outside} at 70 % load and in {falls.within} at 71 %.
   piloted: true
   changed: The first version had no timeouts, so it could not collapse at any load.

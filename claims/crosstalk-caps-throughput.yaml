@@ -53,5 +53,5 @@ rival:
        label: the throughput of ten nodes relative to five}
   expect: refuted
   finding: >-
-    If only a request's owner gets the confirmations, b is 0 and there is no peak. Ten nodes reached {ten} the
+    If only a request's owner gets the confirmations, b is 0 and the throughput keeps rising. Ten nodes reached {ten} the
     throughput of five.
