@@ -20,5 +20,5 @@ jobs:
       - run: |
           apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: ./test
