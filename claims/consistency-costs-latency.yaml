@@ -18,7 +18,8 @@ claim:
   piloted: true
 setup: >-
   Three healthy nodes are 10 ms apart. The same load runs on Raft, which is linearizable, and on a CRDT, which is
-  eventually consistent.
+  eventually consistent. Each client is next to its node. A CRDT write takes about 1 ms, so clients that are further
+  away, or slower disks, give a much smaller ratio.
 plan:
   nodes: 3
   time_limit: 3s

@@ -18,6 +18,9 @@ claim:
     With servers that need 10, 20 and 40 ms on average, one worker each and 69 % load, weights of 4, 2 and 1 gave a mean
     latency of {weighted} ms. That is {ratio} the latency of plain round robin within 10 s.
   piloted: true
+setup: >-
+  We count the requests that are answered after the first 2 s. Under plain round robin the slowest server's queue keeps
+  growing, so a later window gives a smaller ratio.
 plan:
   nodes: 4
   time_limit: 10s
