@@ -7,8 +7,9 @@ claim:
   says: A caller loses nothing if its timeout is less than that of a single call beneath it.
   form: always
   stance: not-in-episode
+  source: {statement: part 2}
   context: >-
-    Part 2 of the episode wants a parent's timeout below the sum of its children's. That is about several calls, and
+    The episode wants a parent's timeout below the sum of its children's. That is about several calls, and
     parent-within-sum tests it.
   theory: >-
     A fallback begins when its call has timed out. A parent that gives up before that never sees the fallback's

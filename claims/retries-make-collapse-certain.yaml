@@ -6,9 +6,10 @@ claim:
   says: Retries that wait for the timeout cannot cause a cascade.
   form: always
   stance: not-in-episode
+  source: {statement: part 1}
   context: >-
-    Part 1 of the episode blames retries that come sooner than the timeout, which retries-before-timeout tests. Its
-    formula gives 0 for those that wait, but it does not call them safe.
+    The episode blames retries that come sooner than the timeout, which retries-before-timeout tests. Its formula gives
+    0 for those that wait, but it does not call them safe.
   theory: >-
     While requests time out, each is sent three times. At 40 requests a second, that makes 120 tries a second. The
     server can answer 200, so it catches up. At 120 requests a second, it makes 360 tries, so the backlog keeps growing

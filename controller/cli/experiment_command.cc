@@ -56,7 +56,7 @@ void add_running_flags(CLI::App& command, ExperimentOptions& options) {
              "Run each plan at most N times. The report says that runs are missing");
   CLI::Option* shard = add_shard_option(
       command, options.shard,
-      "Run only the rounds whose number is I modulo N. Afterwards, combine the stores with `ordeal merge`",
+      "Start only the runs whose seed is I modulo N. Afterwards, combine the stores with `ordeal merge`",
       /*from_zero=*/true);
   command.add_flag("--judge", options.judge, "Decide from the runs in the store, without starting new ones")
       ->excludes(dry, shard);

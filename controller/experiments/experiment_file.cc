@@ -286,7 +286,8 @@ Claim read_claim(const Tree& tree) {
   if (const Tree* stance = tree.find("stance"))
     claim.stance = static_cast<Stance>(choice_of(*stance, {"asserts", "warns-against", "not-in-episode"}));
   if (const Tree* related = tree.find("related")) claim.related = names_of(*related);
-  if (const Tree* piloted = tree.find("piloted")) claim.piloted = choice_of(*piloted, {"false", "true"}) == 1;
+  if (const Tree* piloted = tree.find("piloted"))
+    claim.piloted = value_or_fail(parse_boolean(text_of(*piloted)), *piloted, "piloted");
   if (const Tree* source = tree.find("source")) claim.source = read_source(*source, claim.stance);
   claim.topic = optional_text(tree, "topic");
   claim.finding = optional_text(tree, "finding");

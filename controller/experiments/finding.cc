@@ -115,8 +115,10 @@ std::string_view stance_words(const Experiment& experiment) {
 
 std::string source_sentence(const Claim& claim) {
   if (!claim.source) return {};
-  return fmt::format("Source: {} in the outline of {}, {}.",
-                     claim.source->is_heading ? "only a heading" : "a statement", claim.episodes.front(),
+  const char* what = claim.source->is_heading                ? "only a heading"
+                     : claim.stance == Stance::kNotInEpisode ? "only a related statement"
+                                                             : "a statement";
+  return fmt::format("Source: {} in the outline of {}, {}.", what, claim.episodes.front(),
                      claim.source->place);
 }
 

@@ -1,6 +1,9 @@
 #include "controller/experiments/setup.h"
 
+#include "common/duration.h"
 #include "common/user_text.h"
+#include "controller/experiments/words.h"
+#include "controller/plan/sim_section.h"
 #include "controller/plan/system_kind.h"
 #include "node/protocols/catalog.h"
 
@@ -10,6 +13,8 @@
 #include <algorithm>
 #include <cctype>
 #include <cstring>
+#include <set>
+#include <utility>
 
 namespace ordeal::experiments {
 namespace {
@@ -18,7 +23,8 @@ Tree written_plan(const Variant& variant) {
   return read_tree(variant.text, "").value();
 }
 
-Tree whole_plan(const Variant& variant) {
+Tree whole_plan(const Experiment& experiment, std::size_t number) {
+  const Variant& variant = experiment.plans[number];
   Plan plan = variant.plan;
   const Tree written = written_plan(variant);
   const ProtocolRow* protocol = find_protocol(plan.protocol);
@@ -32,8 +38,10 @@ Tree whole_plan(const Variant& variant) {
       if (!setting.usual.empty()) plan.node_flags.emplace(setting.name, setting.usual);
     }
   }
-  Tree whole = read_tree(print_plan(plan), "").value();
   const bool is_built_in = !plan.maelstrom && !system_kind(plan).has_folder;
+  const std::string sim =
+      is_built_in && experiment.simulated_rounds > 0 ? print_sim_section(std::exchange(plan.sim, {})) : "";
+  Tree whole = read_tree(print_plan(plan) + sim, "").value();
   const bool has_no_clients = whole.at("maelstrom").at("workload").text == "none";
   std::erase_if(whole.items, [&](const Tree& part) {
     return part.key == "name" || part.key == "stop_at_violation" ||
@@ -79,7 +87,7 @@ std::string other_plans(const Tree& first, const Experiment& experiment, std::st
   std::string lines;
   for (std::size_t plan = 0; plan < experiment.plans.size(); ++plan) {
     std::vector<std::string> changes;
-    add_changes(first, whole_plan(experiment.plans[plan]), "", changes);
+    add_changes(first, whole_plan(experiment, plan), "", changes);
     if (changes.empty()) continue;
     const Trial& trial = *std::ranges::find_if(
         experiment.trials, [&](const Trial& each) { return each.plan == plan || each.baseline == plan; });
@@ -92,15 +100,53 @@ std::string other_plans(const Tree& first, const Experiment& experiment, std::st
   return lines.empty() ? "" : fmt::format("# {}:\n{}", heading, lines);
 }
 
+/// As a check is written.
+std::string measure_yaml(const Measure& measure) {
+  const bool is_own = measure.kind->source == Source::kSamples;
+  const std::string percentile = measure.percentile > 0 ? fmt::format("p{}", measure.percentile) : "";
+  std::vector<std::string> nodes(measure.nodes.size());
+  std::ranges::transform(measure.nodes, nodes.begin(), node_name);
+  const auto list = [](const std::vector<std::string>& items) {
+    return items.empty() ? "" : fmt::format("[{}]", fmt::join(items, ", "));
+  };
+  std::string text =
+      fmt::format("{{measure: {}", is_own || percentile.empty() ? measure.kind->name : percentile);
+  const auto add = [&](std::string_view key, const std::string& value) {
+    if (!value.empty()) text += fmt::format(", {}: {}", key, terminal_text(value, 200));
+  };
+  add(is_own ? "name" : "counter", measure.counter);
+  add("of", is_own ? measure.statistic + percentile : "");
+  add("checker", measure.checker);
+  add("f", list(measure.f));
+  add("node", list(nodes));
+  add("from", measure.from == Duration() ? "" : print_duration(measure.from));
+  add("to", measure.to ? print_duration(*measure.to) : "");
+  return text + "}";
+}
+
+/// Those that are not in `shown` yet.
+std::string measure_lines(const Experiment& experiment, std::set<std::string>& shown) {
+  std::string lines;
+  for (const Rule& rule : experiment.rules) {
+    if (shown.insert(rule.measure.key()).second)
+      lines +=
+          fmt::format("#   {}: {}\n", terminal_text(measure_words(rule), 200), measure_yaml(rule.measure));
+  }
+  return lines;
+}
+
 }  // namespace
 
 std::string setup_text(const Experiment& experiment, const Experiment* rival) {
-  const Tree first = whole_plan(experiment.plans.front());
-  std::string text;
+  const Tree first = whole_plan(experiment, 0);
+  const std::string cell = experiment.cells[experiment.trials.front().cell].label();
+  std::string text = cell.empty() ? "" : fmt::format("# The plan for {}:\n", terminal_text(cell, 200));
   for (const Tree& part : first.items) text += fmt::format("{}: {}\n", part.key, flow_yaml(part));
   text += other_plans(first, experiment, "The other plans change this");
-  return rival == nullptr ? text
-                          : text + other_plans(first, *rival, "Those of the other setting change this");
+  if (rival != nullptr) text += other_plans(first, *rival, "Those of the other setting change this");
+  std::set<std::string> shown;
+  text += "# What is measured:\n" + measure_lines(experiment, shown);
+  return rival == nullptr ? text : text + measure_lines(*rival, shown);
 }
 
 std::string program_of(const Experiment& experiment) {

@@ -2,6 +2,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/plan.h"
+#include "controller/plan/sim_section.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
 #include "workloads/catalog.h"
@@ -203,9 +204,7 @@ std::string node_part(const Plan& plan) {
   return out;
 }
 
-/// Nothing when it is as usual: a plan for real machines need not speak of it.
-std::string sim_part(const SimPlan& sim) {
-  if (sim == SimPlan()) return {};
+std::string sim_part(const SimPlan& sim, bool with_offset) {
   return fmt::format(
       "sim: {{delay: {}, delays: {}, slow: {}, slow_max: {}, loss: {}, duplicates: {}, overtaking: {}, "
       "bandwidth: {}, "
@@ -213,12 +212,14 @@ std::string sim_part(const SimPlan& sim) {
       range(sim.delay_min, sim.delay_max), sim.exponential ? "exponential" : "uniform", sim.slow,
       print_duration(sim.slow_max), sim.loss, sim.duplicates, sim.overtaking, sim.bandwidth, sim.kept_by_cuts,
       range(sim.sync_min, sim.sync_max), range(sim.client_delay_min, sim.client_delay_max), sim.client_loss,
-      sim.clock_offset_max == SimPlan().clock_offset_max
-          ? ""
-          : ", clock_offset: " + print_duration(sim.clock_offset_max));
+      with_offset ? ", clock_offset: " + print_duration(sim.clock_offset_max) : "");
 }
 
 }  // namespace
+
+std::string print_sim_section(const SimPlan& sim) {
+  return sim_part(sim, /*with_offset=*/true);
+}
 
 std::string print_plan(const Plan& plan) {
   std::string out =
@@ -235,7 +236,9 @@ std::string print_plan(const Plan& plan) {
   if (uses_locks(plan)) out += lock_part(plan.lock);
   out += faults_part(plan);
   out += node_part(plan);
-  out += sim_part(plan.sim);
+  // A plan for real machines need not speak of the simulator.
+  if (plan.sim != SimPlan())
+    out += sim_part(plan.sim, plan.sim.clock_offset_max != SimPlan().clock_offset_max);
   out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}{}{}{}}}\n",
                      list(plan.plants), plan.expect_operations, plan.expect_faults,
                      print_duration(plan.expect_recovery),

@@ -150,7 +150,8 @@ Result<std::filesystem::path> write_claim_pages(
   const std::filesystem::path root = std::filesystem::path(store) / kExperimentsFolder;
   for (const MeasuredClaim& claim : folder.claims) {
     if (claim.shown().leading() == nullptr) continue;
-    const std::string html = render_experiment_page(claim.experiment, claim.shown(), command_of(claim));
+    const std::string html =
+        render_experiment_page(claim.experiment, claim.shown(), command_of(claim), &claim);
     const Status written = claim.is_own()
                                ? ResultFolder(store, claim.experiment).write_results(claim.results, html)
                                : write_in_new_folder(root / page_of(claim), html);

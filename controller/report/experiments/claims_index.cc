@@ -77,7 +77,8 @@ std::string claim_html(const MeasuredClaim& claim) {
   if (claim.is_own() && claim.published.leading() != nullptr)
     source += fmt::format(" Published: {}.", status_words(experiment, claim.published));
   return fmt::format(
-      "<p>{} {}{}<br>{} {}<br><small>{}</small></p><details><summary>Setup</summary><pre>{}</pre></details>",
+      "<p>{} {}{}<br>{} {}<br><small>{}</small></p>"
+      R"(<details><summary>Setup</summary><pre class="setup">{}</pre></details>)",
       result_tag(experiment, leading->answer),
       has_stance(experiment) ? fmt::format("{}: ", stance_words(experiment)) : "", statement_link(claim),
       escape_html(finding_of(experiment, *leading)), escape_html(rival_sentences(claim)), escape_html(source),

@@ -4,6 +4,7 @@
 #include "controller/experiments/finding.h"
 #include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
+#include "controller/report/experiments/claims_index.h"
 #include "controller/report/experiments/plots.h"
 #include "controller/report/page.h"
 #include "controller/store/store.h"
@@ -110,15 +111,17 @@ std::string verdict_summary(const Experiment& experiment, const Results& results
   return html + paragraph(lead, "lead") + "</section>";
 }
 
-SectionContent setup_section(const Experiment& experiment, const Results& results) {
+SectionContent setup_section(const Experiment& experiment, const Results& results,
+                             const MeasuredClaim* claim) {
   std::string html = paragraphs(experiment.setup);
   if (experiment.claim) {
     for (const std::string& sentence : disclosure_sentences(experiment)) html += paragraph(sentence);
   }
-  html += "<pre>" + escape_html(setup_text(experiment)) + "</pre>";
+  html += R"(<pre class="setup">)" +
+          escape_html(claim != nullptr ? setup_text(*claim) : setup_text(experiment)) + "</pre>";
   std::string terms =
       "A plan is one combination of settings. Each plan is run repeatedly, with different random seeds.";
-  if (results.simulated() != nullptr)
+  if (results.simulated() != nullptr && program_of(experiment).empty())
     terms +=
         " The simulator runs the same protocol code as real processes, but models the network and the disks.";
   return {"What was done", html + paragraph(terms, "lead")};
@@ -140,6 +143,14 @@ SectionContent result_section(const Experiment& experiment, const Results& resul
   for (const std::string& sentence : caveat_sentences(experiment, results))
     html += paragraph(sentence, "lead");
   return {"What was found", html};
+}
+
+SectionContent rival_section(const MeasuredClaim* claim) {
+  if (claim == nullptr || claim->rival.empty() || claim->rival.front().shown().leading() == nullptr)
+    return {};
+  const MeasuredClaim& rival = claim->rival.front();
+  return {"The rival setting", with_unbroken_shares(paragraph(rival_sentences(*claim))) +
+                                   result_section(rival.experiment, rival.shown()).body};
 }
 
 SectionContent background_section(const Experiment& experiment, const Results& results) {
@@ -342,16 +353,17 @@ std::string result_tag(const Experiment& experiment, Answer answer) {
 }
 
 std::string render_experiment_page(const Experiment& experiment, const Results& results,
-                                   const std::string& command) {
+                                   const std::string& command, const MeasuredClaim* claim) {
   std::string lead = experiment.claim ? "Claim: " : "";
   if (has_stance(experiment)) lead = fmt::format("{}: ", stance_words(experiment));
   report::Page page{experiment.name, lead + experiment.statement};
   page.summary = verdict_summary(experiment, results);
   page.extra_styles = {&report::assets::experiment_css};
   page.sections = {
-      {"setup", "Setup", setup_section(experiment, results)},
+      {"setup", "Setup", setup_section(experiment, results, claim)},
       {"background", "Episode and theory", background_section(experiment, results)},
       {"result", "Result", result_section(experiment, results)},
+      {"rival", "Rival", rival_section(claim)},
       {"goodput", "Goodput", goodput_section(experiment, results)},
       {"figures", "Figures", figures_section(experiment, results)},
       {"controls", "Controls", controls_section(experiment, results)},

@@ -8,9 +8,13 @@
 
 namespace ordeal::experiments {
 
-/// `command` repeats the experiment in a shell. Requires: results.leading() is not null.
+struct MeasuredClaim;
+
+/// `command` repeats the experiment in a shell. If `claim` is not null, the page shows its rival too.
+/// Requires: results.leading() is not null.
 [[nodiscard]] std::string render_experiment_page(const Experiment& experiment, const Results& results,
-                                                 const std::string& command);
+                                                 const std::string& command,
+                                                 const MeasuredClaim* claim = nullptr);
 
 /// The outcome as a coloured label, in HTML. Without a stance, it is the verdict.
 [[nodiscard]] std::string result_tag(const Experiment& experiment, Answer answer);

@@ -1,5 +1,6 @@
 #include "controller/report/experiments/plots.h"
 
+#include "common/duration.h"
 #include "controller/experiments/finding.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
@@ -276,25 +277,54 @@ class CheckPlot {
   std::vector<const Judgement*> lanes_;
 };
 
-/// The trials of one measure, by the number in their cell's label.
-using Curve = std::map<double, std::size_t>;
+/// The last number in a level's label, with its unit if it is a duration.
+struct Amount {
+  double value = 0;
+  std::string text;  ///< "100ms"
+  std::string rest;  ///< the label with N in its place
+};
+
+std::optional<Amount> last_amount(std::string label) {
+  const std::size_t last = label.find_last_of("0123456789");
+  if (last == std::string::npos) return std::nullopt;
+  const std::size_t first = label.find_last_not_of("0123456789.", last) + 1;
+  const std::size_t unit = std::min(label.find_first_not_of(' ', last + 1), label.size());
+  const std::string with_unit = label.substr(first, label.find_first_of(" ,", unit) - first);
+  const Result<Duration> duration = parse_duration(with_unit);
+  const std::string text = duration.ok() ? with_unit : label.substr(first, last + 1 - first);
+  return Amount{duration.ok() ? duration->seconds() : std::strtod(text.c_str(), nullptr), text,
+                label.replace(first, text.size(), "N")};
+}
+
+/// The trials of one measure whose cells differ only in a number.
+struct Curve {
+  struct Point {
+    std::size_t trial = 0;
+    std::string label;
+  };
+  std::map<double, Point> points;
+  std::string cells;  ///< their label, with N for that number
+};
 
 std::vector<Curve> find_curves(const Experiment& experiment) {
   constexpr std::size_t kLevelsMin = 4;
   std::map<std::vector<std::string>, Curve> found;
   for (std::size_t i = 0; i < experiment.trials.size(); ++i) {
     const Rule& rule = experiment.rules[experiment.trials[i].rule];
-    std::string label = experiment.cells[experiment.trials[i].cell].label();
-    const std::size_t last = label.find_last_of("0123456789");
-    if (rule.control || last == std::string::npos) continue;
-    const std::size_t first = label.find_last_not_of("0123456789.", last) + 1;
-    const double level = std::strtod(label.substr(first, last + 1 - first).c_str(), nullptr);
-    found[{rule.with, rule.against, rule.measure.key(), label.replace(first, last + 1 - first, "N")}][level] =
-        i;
+    const Cell& cell = experiment.cells[experiment.trials[i].cell];
+    for (std::size_t factor = 0; factor < cell.levels.size() && !rule.control; ++factor) {
+      const std::optional<Amount> amount = last_amount(cell.levels[factor]);
+      if (!amount) continue;
+      Cell cells = cell;
+      cells.levels[factor] = amount->rest;
+      Curve& curve = found[{rule.with, rule.against, rule.measure.key(), cells.label()}];
+      curve.cells = cells.label();
+      curve.points[amount->value] = {i, amount->text};
+    }
   }
   std::vector<Curve> curves;
   for (const auto& [what, curve] : found) {
-    if (curve.size() >= kLevelsMin) curves.push_back(curve);
+    if (curve.points.size() >= kLevelsMin) curves.push_back(curve);
   }
   return curves;
 }
@@ -312,7 +342,7 @@ double draw_curve(std::string& canvas, const Experiment& experiment, const Resul
   constexpr double kLeft = 90;
   constexpr double kRight = kPlotWidth - 60;
   constexpr double kHeight = 160;
-  const Rule& rule = experiment.rules[experiment.trials[curve.begin()->second].rule];
+  const Rule& rule = experiment.rules[experiment.trials[curve.points.begin()->second.trial].rule];
   const Unit unit = rule.unit() == Unit::kFlag ? Unit::kShare : rule.unit();
   for (const std::string& line : wrap(as_title(measure_words(rule)) + ", as the mean of the runs", 95))
     canvas += svg::text(8, top += 20, line, kInk.with(R"(font-weight="700" font-size="15")"));
@@ -321,16 +351,16 @@ double draw_curve(std::string& canvas, const Experiment& experiment, const Resul
   for (const Judgement& judgement : results.environments) {
     if (judgement.trials.empty()) continue;
     auto& means = lanes.emplace_back(&judgement, std::map<double, double>()).second;
-    for (const auto& [level, trial] : curve) {
-      if (const double mean = mean_of(judgement.trials[trial]); std::isfinite(mean))
+    for (const auto& [level, point] : curve.points) {
+      if (const double mean = mean_of(judgement.trials[point.trial]); !std::isnan(mean))
         values.push_back(means[level] = mean);
     }
   }
   const Axis axis(values, unit);
   const double bottom = top + 16 + kHeight;
-  const double least = curve.begin()->first;
+  const double least = curve.points.begin()->first;
   const auto x = [&](double level) {
-    return kLeft + (level - least) / (curve.rbegin()->first - least) * (kRight - kLeft);
+    return kLeft + (level - least) / (curve.points.rbegin()->first - least) * (kRight - kLeft);
   };
   const auto y = [&](double value) { return bottom - value / axis.ticks().back() * kHeight; };
   for (const double tick : axis.ticks()) {
@@ -338,26 +368,30 @@ double draw_curve(std::string& canvas, const Experiment& experiment, const Resul
     canvas += svg::text(kLeft - 10, y(tick) + 4, value_words(tick, unit), kMuted.with(svg::kEnd));
   }
   double named_at = -kPlotWidth;
-  for (const auto& [level, trial] : curve) {
-    const std::string label = experiment.cells[experiment.trials[trial].cell].label();
-    if (x(level) - named_at < 7 * static_cast<double>(label.size())) continue;
-    canvas += svg::text(named_at = x(level), bottom + 18, label, kMuted.with(kMiddle));
+  for (const auto& [level, point] : curve.points) {
+    if (x(level) - named_at < 8 * static_cast<double>(point.label.size())) continue;
+    canvas += svg::text(named_at = x(level), bottom + 18, point.label, kMuted.with(kMiddle));
   }
+  canvas += svg::text((kLeft + kRight) / 2, bottom + 36, report::clip(curve.cells, 100), kInk.with(kMiddle));
   double legend = kLeft;
   for (const auto& [judgement, means] : lanes) {
     std::string line;
     std::string dots;
     for (const auto& [level, mean] : means) {
+      if (std::isinf(mean)) {
+        canvas += svg::text(x(level), bottom - kHeight - 3, "∞", kInk.with(kMiddle));
+        continue;
+      }
       line += fmt::format("{}{:.1f} {:.1f}", line.empty() ? 'M' : 'L', x(level), y(mean));
       dots += fmt::format("M{:.1f} {:.1f}h0", x(level), y(mean));
     }
-    line += fmt::format("M{} {}h20", legend, bottom + 36);
+    line += fmt::format("M{} {}h20", legend, bottom + 54);
     canvas += svg::path(line, stroke_of(*judgement).with(R"(stroke-width="2")"));
     canvas += svg::path(dots, stroke_of(*judgement).with(R"(stroke-width="7" stroke-linecap="round")"));
-    canvas += svg::text(legend + 26, bottom + 40, environment_words(judgement->environment), kMuted);
+    canvas += svg::text(legend + 26, bottom + 58, environment_words(judgement->environment), kMuted);
     legend += 160;
   }
-  return bottom + 52;
+  return bottom + 70;
 }
 
 std::vector<const RunRecord*> runs_of_plan(const Judgement& judgement, std::size_t plan) {
@@ -383,7 +417,7 @@ std::vector<double> median_goodput(const std::vector<const RunRecord*>& runs) {
 }
 
 double goodput_max(const Experiment& experiment, const Results& results) {
-  double most = 1;
+  double most = 0;
   for (const Judgement& judgement : results.environments) {
     for (std::size_t plan = 0; plan < experiment.plans.size(); ++plan) {
       for (const double rate : median_goodput(runs_of_plan(judgement, plan))) most = std::max(most, rate);
@@ -423,9 +457,10 @@ std::string goodput_plot(const Experiment& experiment, const Results& results, s
   for (const Judgement& judgement : results.environments) {
     if (const auto runs = runs_of_plan(judgement, plan); !runs.empty()) example = runs.front();
   }
-  if (example == nullptr) return {};
+  const double most = goodput_max(experiment, results);
+  if (example == nullptr || most == 0) return {};
   const double length = experiment.plans[plan].plan.time_limit.seconds();
-  const double highest = goodput_max(experiment, results);
+  const double highest = std::max(most, 1.0);
   const double rate_step = round_step(highest);
   const int rate_steps = static_cast<int>(std::ceil(highest / rate_step));
   const auto x = [&](double time) { return kLeft + std::clamp(time / length, 0.0, 1.0) * (kRight - kLeft); };

@@ -16,7 +16,8 @@ namespace ordeal::experiments {
 [[nodiscard]] std::string curves_plot(const Experiment& experiment, const Results& results);
 
 /// The goodput of a plan during its load, as the median over its runs, with a line for each environment and
-/// the faults behind them. All plans of an experiment share the vertical scale. Empty: no run of it counts.
+/// the faults behind them. All plans of an experiment share the vertical scale. Empty: no run of it counts,
+/// or no plan has any goodput on record.
 [[nodiscard]] std::string goodput_plot(const Experiment& experiment, const Results& results,
                                        std::size_t plan);
 

@@ -244,8 +244,11 @@ TEST_F(Decision, IsListedWithItsEnvironmentAmongAllEpisodes) {
   const Series series{"",
                       {{"E1", "Speed", ""}, {"E2", "Teams", "It is about people."}, {"E3", "Caches", ""}}};
   const std::vector<MeasuredClaim> claims = {{experiment, {{decide({20, 5, 1})}, {}}}};
-  const std::string pages = render_claims_markdown(series, claims, "plots") +
-                            render_episode_markdown(series.episodes[0], claims, "");
+  std::string pages = render_claims_markdown(series, claims, "plots") +
+                      render_episode_markdown(series.episodes[0], claims, "");
+  // Within a block of code, a label is text without escapes.
+  const std::size_t block = pages.find("```yaml\n");
+  pages.erase(block, pages.find("\n```\n", block) - block);
   for (const std::string& index : {render_claims_index(series, claims), pages}) {
     EXPECT_THAT(index, HasSubstr("epends (simulator only)"));
     EXPECT_THAT(index, HasSubstr("Measured in a real environment: 0."));

@@ -273,6 +273,14 @@ TEST_F(ExperimentProgram, ShowsASetupThatGivesTheRunOfTheClaim) {
   EXPECT_TRUE(shown == history("written"));
 }
 
+TEST_F(ExperimentProgram, ShowsTheRivalOnThePageOfAPublishedClaim) {
+  ASSERT_EQ(run_program({"ordeal", "claims", "report", "--published", "--store", path("store")}).exit_code,
+            0);
+  EXPECT_THAT(
+      read_file(path("store/experiments/published/cliff-at-71.html")),
+      AllOf(HasSubstr("The rival setting"), HasSubstr("N % load"), Not(HasSubstr("Goodput over time"))));
+}
+
 TEST_F(ExperimentProgram, DropsAPublishedResultWhoseProgramHasChanged) {
   fs::copy(fs::path(ORDEAL_SOURCE_DIR) / "claims", path("claims"), fs::copy_options::recursive);
   const auto listed = [&] {

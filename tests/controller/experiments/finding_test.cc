@@ -17,6 +17,7 @@ namespace ordeal::experiments {
 namespace {
 
 using ::testing::AllOf, ::testing::ElementsAre, ::testing::HasSubstr, ::testing::IsEmpty, ::testing::Not;
+using ::testing::ContainsRegex, ::testing::StartsWith;
 
 /// Plans 0 and 1 are the cells, and plan 2 is the control.
 Result<Experiment> claim_with(std::string_view keys, std::string_view check = "most: 0") {
@@ -129,6 +130,25 @@ TEST(Setup, HasTheDefaultsAndWhatEachOtherPlanChanges) {
   EXPECT_THAT(setup, AllOf(HasSubstr("\nnodes: 3\n"), HasSubstr("check-quorum: false"),
                            HasSubstr("election-timeout: "), HasSubstr("operation_timeout: 5s"),
                            HasSubstr("#   large: {nodes: 5}\n#   control: {plants: ~}\n")));
+}
+
+TEST(Setup, NamesTheFirstPlanTheSimulatorsDefaultsAndTheMeasures) {
+  EXPECT_THAT(setup_text(claim_with("form: always").value()),
+              AllOf(StartsWith("# The plan for small:\n"), HasSubstr("\nsim: {delay: "),
+                    HasSubstr("clock_offset: 10s}"), HasSubstr(": {measure: invalid")));
+}
+
+TEST(Curve, FollowsEachFactorAndOrdersDurationsByTheirUnits) {
+  const auto as_written = [](const Plan& written, const std::string& /*text*/,
+                             const std::string& /*beside*/) { return Result<CompletedPlan>({written}); };
+  const Experiment experiment =
+      parse_experiment(
+          "{version: 1, name: e, question: Q, runs: 6, plan: {}, checks: [{measure: invalid, most: 0}],"
+          " factors: {client.operation_timeout: [2s, 500ms, 1s, 100ms], nodes: [3, 5]}}",
+          "e.yaml", {.make_plan = as_written})
+          .value();
+  EXPECT_THAT(curves_plot(experiment, {{with_violations(experiment, {})}, {}}),
+              ContainsRegex(">100ms<.*>500ms<.*>1s<.*>2s<.*= N, nodes = 3<.*= N, nodes = 5<"));
 }
 
 TEST(Curve, JoinsTheChecksOfOneMeasureOverFourLevels) {
