@@ -214,7 +214,8 @@ Result<int> learn_grade(const LearnCommandOptions& options) {
     return written.error();
   }
   if (code != kExitValid)
-    fmt::print(stderr, "Some steps could not run on this machine. They got no points.\n");
+    fmt::print(stderr,
+               "Some steps could not run on this machine, or were inconclusive. They got no points.\n");
   return code;
 }
 

@@ -59,6 +59,7 @@ Result<ticks::Run> show_run(const SimCommandOptions& options, ticks::Simulator& 
   Result<ticks::Run> run = simulator.run(known.result.seed, known.schedule.steps, {.debug = true});
   if (!run.ok()) return run;
   if (known.result.kind == "determinism" || run->result.trace_hash != known.result.trace_hash) run = known;
+  run->result.summary.vacuous = known.result.summary.vacuous;
   const report::ReportInput input = ticks::report_input(*run);
   const report::VerdictRecord verdict = report::make_verdict(input);
   if (is_verbose() || (run->result.bad() && run->schedule.steps.value().size() <= kStoryStepsMax))
@@ -74,6 +75,11 @@ Result<ticks::Run> show_run(const SimCommandOptions& options, ticks::Simulator& 
   if (!folder.ok()) return folder.error();
   report_path = *folder / report::file_names::kReport;
   return run;
+}
+
+void print_vacuous(const report::VerdictRecord& verdict) {
+  for (const std::string& reason : texts_of(verdict.vacuous))
+    fmt::print("{}", fit_output("vacuous: " + reason + "\n"));
 }
 
 std::string debug_advice(const SimCommandOptions& options, const std::string& file) {
@@ -120,9 +126,9 @@ int follow_up_run(const SimCommandOptions& options, ticks::Simulator& simulator,
                       : fmt::format("to shrink the failure, run: {} --seed {} --shrink small.yaml",
                                     sim_command_without_seeds(options.argv), run.result.seed);
   }
-  return run.result.bad()                            ? kExitInvalid
-         : run.result.outcome == sim::Outcome::kGood ? kExitValid
-                                                     : kExitUnknown;
+  if (run.result.bad()) return kExitInvalid;
+  const bool is_valid = run.result.outcome == sim::Outcome::kGood && run.result.summary.vacuous.empty();
+  return is_valid ? kExitValid : kExitUnknown;
 }
 
 int run_one_schedule(const SimCommandOptions& options) {
@@ -140,12 +146,16 @@ int run_one_schedule(const SimCommandOptions& options) {
              "{} of the schedule's {} steps, because the nodes no longer send that message or set that timer",
              run->skipped, schedule.steps.value().size())});
   }
+  if (!schedule.steps && !result.bad() && !ticks::is_varied_seed(seed))
+    result.summary.unchecked.push_back(ticks::no_varied_seed());
   const report::ReportInput input = ticks::report_input(*run);
   const report::VerdictRecord verdict = report::make_verdict(input);
   fmt::print("\n{}\n  {} steps in {} of virtual time, trace {:016x}\n  {}\n",
-             result.outcome == sim::Outcome::kGood ? fmt::format("seed {}: valid", result.seed)
-                                                   : failed_seed_words(result),
+             result.outcome == sim::Outcome::kGood
+                 ? fmt::format("seed {}: {}", result.seed, to_text(verdict.verdict))
+                 : failed_seed_words(result),
              result.events, to_text(result.length), result.trace_hash, operations_text(verdict.operations));
+  print_vacuous(verdict);
   SimEnding ending{verdict.unchecked, std::string(to_text(verdict.verdict)), "", "", ""};
   const int code = follow_up_run(options, simulator, *run, ending);
   if (code == kExitValid && !schedule.steps)
@@ -214,7 +224,8 @@ int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan
         "shrink with --bin");
   if (status.ok()) status = experiments::prepare_program(run.plan);
   if (!status.ok()) return exit_with("sim", status, Stage::kNoRun);
-  const Result<experiments::ProgramResult> result = experiments::run_program(run);
+  const Result<experiments::ProgramResult> result =
+      experiments::run_program(run, /*checks_determinism=*/true);
   if (!result.ok()) return sim_failed(result.error());
   const report::VerdictRecord& verdict = result->run.verdict;
   fmt::print("seed {}: {} of virtual time\n  {}\n", run.seed(), to_text(result->run.info.phases.back().to),
@@ -229,8 +240,7 @@ int sim_timed_command(const SimCommandOptions& options, const campaign::MadePlan
   fmt::print("{}", result->broken.empty()
                        ? violation_text(verdict, result->run.history, result->run.info) + checks_text(verdict)
                        : fit_output(printable(result->broken) + "\n", 4));
-  for (const std::string& reason : texts_of(verdict.vacuous))
-    fmt::print("{}", fit_output("vacuous: " + reason + "\n"));
+  print_vacuous(verdict);
   CommandResult outcome = result_of(result->run.info, verdict, "");
   if (!options.no_store) outcome.report = result->run.directory / report::file_names::kReport;
   print_sim_ending({verdict.unchecked, std::string(to_text(verdict.verdict)), outcome.report, "", ""});

@@ -12,6 +12,7 @@
 #include "controller/report/encode.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/run_json.h"
+#include "controller/ticks/variation.h"
 
 #include <fmt/format.h>
 
@@ -83,8 +84,11 @@ int conclude(const SimCommandOptions& options, const Plan& given, const campaign
   return worst_exit(kExitInvalid, follow_up_failure(options, plan, seed, ending));
 }
 
-std::vector<Unchecked> unchecked_of_hunt(const campaign::HuntResult& hunt) {
+std::vector<Unchecked> unchecked_of_hunt(const SimCommandOptions& options, const campaign::HuntResult& hunt) {
   std::vector<Unchecked> unchecked;
+  if (options.bin && !options.shard && !hunt.first_bad &&
+      std::ranges::none_of(hunt.traces, ticks::is_varied_seed, &campaign::SeedTrace::seed))
+    unchecked.push_back(ticks::no_varied_seed());
   for (const auto& [code, seeds] : hunt.unchecked) {
     unchecked.push_back({code, fmt::format("{} in {} of {} seeds. --seed {} shows why", code, seeds.count,
                                            hunt.tally.seeds(), seeds.lowest)});
@@ -93,10 +97,10 @@ std::vector<Unchecked> unchecked_of_hunt(const campaign::HuntResult& hunt) {
 }
 
 /// Without its verdict.
-CommandResult result_of_hunt(campaign::SeedRange seeds, const campaign::HuntResult& hunt) {
+CommandResult result_of_hunt(campaign::SeedRange seeds, const campaign::HuntResult& hunt,
+                             const std::vector<Unchecked>& unchecked) {
   const sim::HuntTally& tally = hunt.tally;
   const auto count = [](std::uint64_t number) { return Value(static_cast<std::int64_t>(number)); };
-  const std::vector<Unchecked> unchecked = unchecked_of_hunt(hunt);
   return {.name = fmt::format("seeds {}..{}", seeds.first, seeds.last),
           .verdict = "",
           .summary = fmt::format("{} seeds ran: {} failed, {} unknown, {} vacuous", tally.seeds(),
@@ -170,13 +174,14 @@ int conclude_search(const SimCommandOptions& options, const Plan& given, campaig
                     const campaign::HuntResult& hunt, bool cut_short, SimEnding ending) {
   fmt::print("{}", is_verbose() ? hunt.tally.text(hunt.seconds) : hunt.tally.brief_text(hunt.seconds));
   const int written = write_hashes(options, hunt.traces);
-  CommandResult result = result_of_hunt(seeds, hunt);
+  const std::vector<Unchecked> unchecked = unchecked_of_hunt(options, hunt);
+  CommandResult result = result_of_hunt(seeds, hunt, unchecked);
   result.exit_code =
       worst_exit(conclude(options, given, hunt, ending), cut_short ? kExitUnknown : kExitValid);
   if (ending.verdict.empty() || cut_short) ending.verdict = report::verdict_of_exit(result.exit_code);
   result.verdict = ending.verdict;
   result.report = ending.report;
-  ending.unchecked = unchecked_of_hunt(hunt);
+  ending.unchecked = unchecked;
   print_sim_ending(ending);
   record_result(result);
   return worst_exit(written, result.exit_code);

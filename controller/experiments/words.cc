@@ -282,9 +282,24 @@ std::string evidence_sentences(const Experiment& experiment, const Results& resu
                       : "");
 }
 
+std::string violations_sentence(const Experiment& experiment, const Judgement& judgement) {
+  const auto is_flag = [](const Measure& measure) { return measure.kind->unit == Unit::kFlag; };
+  std::vector<std::string_view> headlines;
+  for (const auto& [run, record] : judgement.records) {
+    if (!record.headline.empty() && std::ranges::none_of(experiment.plans[run.plan].measures, is_flag))
+      headlines.push_back(record.headline);
+  }
+  if (headlines.empty()) return {};
+  return fmt::format("{} of {} runs ({}) had a violation, which no check measures. The first: {}",
+                     headlines.size(), judgement.records.size(), environment_words(judgement.environment),
+                     headlines.front());
+}
+
 std::vector<std::string> caveat_sentences(const Experiment& experiment, const Results& results) {
   std::vector<std::string> sentences;
   for (const Judgement& judgement : results.environments) {
+    if (std::string other = violations_sentence(experiment, judgement); !other.empty())
+      sentences.push_back(std::move(other));
     bool unseen = false;
     for (std::size_t i = 0; i < judgement.trials.size(); ++i) {
       const Rule& rule = experiment.rules[experiment.trials[i].rule];

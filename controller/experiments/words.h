@@ -41,6 +41,8 @@ namespace ordeal::experiments {
 [[nodiscard]] std::string disagreement_sentence(const Results& results);
 /// Where it has been measured and with how many runs, and where it has not.
 [[nodiscard]] std::string evidence_sentences(const Experiment& experiment, const Results& results);
+/// That runs had a violation which no check or control measures. Empty: none had.
+[[nodiscard]] std::string violations_sentence(const Experiment& experiment, const Judgement& judgement);
 /// What the runs do not prove, and exceptions that only the simulator found.
 [[nodiscard]] std::vector<std::string> caveat_sentences(const Experiment& experiment, const Results& results);
 

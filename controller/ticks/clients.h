@@ -47,6 +47,7 @@ class Clients {
 
   [[nodiscard]] static std::string name_of(ProcessId process);
   [[nodiscard]] bool is_open(std::size_t operation) const { return !operations[operation].complete; }
+  [[nodiscard]] bool has_run_out() const { return own_operations && own_operations->ran_out; }
 
   std::unique_ptr<Workload> workload;  ///< null: the run has none
   std::shared_ptr<const env::PrintedOperations> own_operations;

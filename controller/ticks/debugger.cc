@@ -51,7 +51,12 @@ std::string branching_json(const Run& run) {
   for (const Message& message : run.messages)
     messages.emplace_back(Value::List{message.type, static_cast<std::int64_t>(message.number)});
   Value::List examples;
-  for (const Step& step : example_operations(run.schedule.setup.workload))
+  std::vector<Step> steps = example_operations(run.schedule.setup.workload);
+  for (const Op& op : run.result.history) {
+    if (run.schedule.setup.has_own_workload() && std::ranges::count(steps, op.f, &Step::type) == 0)
+      steps.push_back({Verb::kInvoke, "", "", op.f, 0, op.key, op.value});
+  }
+  for (const Step& step : steps)
     examples.emplace_back(Value::List{step.type, step.key.is_nil() ? "" : print_json(step.key),
                                       step.value.is_nil() ? "" : print_json(step.value)});
   Value::Map operations;

@@ -114,12 +114,13 @@ class FaultFreePeriod {
   /// Asks all nodes until one has served the operation, and returns its outcome.
   std::optional<OpType> serve(Step step) {
     const std::size_t first = clients_.operations.size();
+    const bool may_fail = step.type == "read" || setup_.has_own_workload();
     std::optional<OpType> outcome;
     const auto is_served = [&] {
       for (std::size_t i = first; i < clients_.operations.size(); ++i) {
         const Clients::Operation& operation = clients_.operations[i];
         const OpType type = operation.complete ? clients_.history[*operation.complete].type : OpType::kInfo;
-        if (type == OpType::kOk || (type == OpType::kFail && !operation.is_refused && step.type == "read"))
+        if (type == OpType::kOk || (type == OpType::kFail && !operation.is_refused && may_fail))
           outcome = type;
       }
       return outcome.has_value();
@@ -143,6 +144,13 @@ class FaultFreePeriod {
     return std::nullopt;
   }
 
+  /// A failure such as "empty" is an answer too, which the model judges.
+  [[nodiscard]] bool is_result(const Op& end) const {
+    return std::ranges::any_of(clients_.operations, [&](const Clients::Operation& operation) {
+      return operation.complete == end.index && end.type != OpType::kInfo && !operation.is_refused;
+    });
+  }
+
   void finish_own_workload() {
     const env::PrintedOperations* own = clients_.own_operations.get();
     if (own != nullptr && own->finals.empty()) {
@@ -156,7 +164,8 @@ class FaultFreePeriod {
       for (const Op& op : own->finals) {
         for (std::uint32_t n = 1; n <= setup_.nodes && !is_over(); ++n) read_at(at, NodeId(n), op);
       }
-      const Op* unserved = find_unserved(own->finals, clients_.history);
+      const Op* unserved =
+          find_unserved(own->finals, clients_.history, [&](const Op& end) { return is_result(end); });
       if (unserved == nullptr) return;
       if (at >= begin + setup_.recovery)
         return blame("no node served the final " + terminal_text(unserved->f));

@@ -43,7 +43,6 @@ std::string action_words(const Value& line) {
     return value != nullptr && value->as_string() != nullptr ? terminal_text(*value->as_string(), 40)
                                                              : "something";
   };
-  if (line.find("measure") != nullptr) return "measures " + text(line.find("measure"));
   if (line.find("sync") != nullptr) return "syncs";
   if (line.find("write") != nullptr)
     return (line.find("value") != nullptr && line.find("value")->is_nil() ? "deletes " : "writes ") +
@@ -61,7 +60,7 @@ std::size_t count_values(std::string_view text) {
 
 Violation too_many_values() {
   return {
-      "event-limit",
+      kEventLimit,
       fmt::format(
           "the nodes printed more than {} JSON values in this run, or {} for one input. Send and write less",
           kValuesMax, kTurnValuesMax)};
@@ -104,7 +103,7 @@ void Node::reset(std::uint64_t seed, bool debug) {
   view_ = {};
   disk_.clear();
   writes_.clear();
-  syncing_ = 0;
+  make_durable(0);
   lines_left_ = SIZE_MAX;
   std::error_code ignored;  // Ignored: a file that stays shows as a run that does not repeat.
   if (data_.empty() || std::filesystem::is_empty(data_, ignored)) return;
@@ -123,9 +122,17 @@ void Node::make_durable(std::size_t count) {
   }
   writes_.erase(writes_.begin(), end);
   syncing_ = 0;
+  open_syncs_.clear();
 }
 
 std::vector<std::string> Node::crash(std::size_t kept) {
+  // The crash comes before these syncs, so the user's invariants must not see them.
+  if (tape_ != nullptr && !open_syncs_.empty()) {
+    const auto turn = std::ranges::find(tape_->turns.rbegin(), tape_->turns.rend(), name_, &Tape::Turn::node);
+    ORDEAL_CHECK(turn != tape_->turns.rend());
+    for (; !open_syncs_.empty(); open_syncs_.pop_back())
+      turn->lines.erase(turn->lines.begin() + static_cast<std::ptrdiff_t>(open_syncs_.back()));
+  }
   make_durable(std::min(kept, writes_.size()));
   view_ = {};
   std::vector<std::string> lost;
@@ -209,7 +216,7 @@ Output Node::replay(const std::string& input) {
   make_durable(syncing_);
   has_sent_ = false;
   log_.clear();
-  effects_.clear();
+  lines_.clear();
   view_.actions.clear();
   view_.prevented.clear();
   output.violation = converse(input, output);
@@ -219,7 +226,7 @@ Output Node::replay(const std::string& input) {
     view_.timer.reset();
     output.text = output.violation->kind;
   }
-  if (tape_ != nullptr) tape_->turns.push_back({name_, input, output.text, effects_});
+  if (tape_ != nullptr) tape_->turns.push_back({name_, input, output.text, std::move(lines_)});
   return output;
 }
 
@@ -296,17 +303,19 @@ std::optional<Violation> Node::take_line(std::string_view line, Output& output, 
   done = members.contains("done");
   if (done) return take_done(line, members, output);
   output.text.append(line).append("\n");
+  if (lines_left_ > 0) lines_.emplace_back(line);
+  // It does not count as a line, or adding one would move the crashes of a stored schedule.
+  if (members.contains("measure")) return take_sample(line, members, output);
   if (debug_) (lines_left_ == 0 ? view_.prevented : view_.actions).push_back(action_words(*parsed));
   if (lines_left_ == 0) return std::nullopt;
   --lines_left_;
   output.effects.push_back(members.contains("sync")    ? Effect::kSync
                            : members.contains("write") ? Effect::kWrite
                                                        : Effect::kMessage);
-  effects_.append(effects_.empty() ? "" : ",").append(line);
-  if (members.contains("measure")) return take_sample(line, members, output);
   if (members.contains("sync")) {
     ++output.syncs;
     syncing_ = writes_.size();
+    open_syncs_.push_back(lines_.size() - 1);
     if (!has_sent_) make_durable(syncing_);
     return std::nullopt;
   }

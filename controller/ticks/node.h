@@ -87,7 +87,7 @@ struct Tape {
     std::string node;
     std::string input;
     std::string output;
-    std::string effects = {};  ///< the lines that came before any crash, separated by commas
+    std::vector<std::string> lines = {};  ///< those that came before any crash
   };
   std::vector<Turn> turns;
 };
@@ -105,6 +105,8 @@ class Node {
   void reset(std::uint64_t seed, bool debug);
   /// Loses the writes that are not synced, but for the first `kept`. Returns the keys of those that are lost.
   std::vector<std::string> crash(std::size_t kept);
+  /// No crash can come before a sync that it has printed.
+  void finish_syncs() { make_durable(syncing_); }
   /// Begins a life. Returns the members that `init` has in virtual time.
   [[nodiscard]] Value::Map begin_life();
   /// The same, and sends `init`, and then `topology` unless that is nil. `take` gets each output, and
@@ -161,8 +163,9 @@ class Node {
   /// until then a crash can come between a message and that sync.
   std::size_t syncing_ = 0;
   std::size_t lines_left_ = SIZE_MAX;
-  bool has_sent_ = false;  ///< in reaction to this input
-  std::string effects_;    ///< the same, for the tape
+  bool has_sent_ = false;                ///< in reaction to this input
+  std::vector<std::string> lines_;       ///< the same, for the tape
+  std::vector<std::size_t> open_syncs_;  ///< those of `lines_` that `syncing_` stands for
 };
 
 /// An upper estimate for JSON text, which needs no memory.

@@ -141,7 +141,8 @@ Finding OwnParts::check_invariants(const Plan& plan, const Tape& tape) const {
   std::string lines;
   for (const Tape::Turn& turn : tape.turns) {
     lines += fmt::format("{{\"node\":\"{}\",\"input\":{},\"output\":[{}]}}\n", turn.node,
-                         std::string_view(turn.input).substr(0, turn.input.size() - 1), turn.effects);
+                         std::string_view(turn.input).substr(0, turn.input.size() - 1),
+                         fmt::join(turn.lines, ","));
   }
   const env::BatchOutput printed = env::run_batch_program(
       own_program(*this, invariants, plan), lines, kVerdictBytesMax, env::stop_after(kOwnProgramTimeMax));
@@ -196,10 +197,11 @@ Status prepare_program(const std::string& bin, const ProgramFile& file, const fs
                   bin, speaks.error().message));
 }
 
-const Op* find_unserved(const std::vector<Op>& finals, const History& history) {
+const Op* find_unserved(const std::vector<Op>& finals, const History& history,
+                        const std::function<bool(const Op&)>& is_served) {
   const auto unserved = std::ranges::find_if(finals, [&](const Op& wanted) {
     return std::none_of(history.rbegin(), history.rend(), [&](const Op& op) {
-      return op.type == OpType::kOk && op.extra.contains("final") && op.f == wanted.f && op.key == wanted.key;
+      return op.extra.contains("final") && op.f == wanted.f && op.key == wanted.key && is_served(op);
     });
   });
   return unserved == finals.end() ? nullptr : &*unserved;

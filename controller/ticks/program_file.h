@@ -51,7 +51,8 @@ struct ProgramFile {
 [[nodiscard]] Status prepare_program(const std::string& bin, const ProgramFile& file,
                                      const std::filesystem::path& scratch);
 
-/// The first final operation that has succeeded nowhere. Null if there is none.
-[[nodiscard]] const Op* find_unserved(const std::vector<Op>& finals, const History& history);
+/// The first final operation that no node has served. Null if there is none.
+[[nodiscard]] const Op* find_unserved(const std::vector<Op>& finals, const History& history,
+                                      const std::function<bool(const Op& end)>& is_served);
 
 }  // namespace ordeal::ticks

@@ -106,7 +106,8 @@ class Scheduler {
           apply({Verb::kTimer, node_name(event.node)});
         return;
       case Event::Kind::kLoad:
-        if (world_.clients().operations.size() >= kRandomOperationsMax) return;
+        if (world_.clients().operations.size() >= kRandomOperationsMax || world_.clients().has_run_out())
+          return;
         queue_.push(now_ + milliseconds(1) + Duration(rng_.exponential(request_gap_.ns())), Event{});
         return request(mostly(busiest_));
       case Event::Kind::kRequest:

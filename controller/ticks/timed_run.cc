@@ -164,6 +164,7 @@ class TimedWorld {
     const NodeId id(machine.address + 1);
     std::map<std::string, std::int64_t> unused;
     auto& counts = is_loading_ ? run_.counts[node_name(id)] : unused;
+    machine.node.finish_syncs();
     counts[kCountSyncs] += output.syncs;
     for (NodeSample& sample : output.samples)
       run_.samples.push_back({std::move(sample.name), sample.value, id, now_});
@@ -271,7 +272,8 @@ Result<TimedRun> run_timed(const Plan& plan, const ProgramFile& file, const Time
   if (!file.own.invariants.empty()) run.findings.push_back(file.own.check_invariants(plan, tape));
   if (run.findings.empty()) run.findings.push_back({"protocol", Verdict::kValid, "no node broke it", {}, {}});
   run.ran_out = operations->ran_out && name != kNoWorkload;
-  if (const Op* op = find_unserved(finals, run.history)) run.unserved_final = terminal_text(op->f);
+  const auto is_ok = [](const Op& op) { return op.type == OpType::kOk; };
+  if (const Op* op = find_unserved(finals, run.history, is_ok)) run.unserved_final = terminal_text(op->f);
   return run;
 }
 

@@ -1,6 +1,9 @@
 #include "controller/ticks/variation.h"
 
 #include "controller/ticks/director.h"
+#include "controller/verdict/rules.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -8,7 +11,6 @@ namespace ordeal::ticks {
 namespace {
 
 /// Those seeds then take about as many steps as all others.
-constexpr std::uint64_t kSeedsPerVariedSeed = 50;
 constexpr std::uint64_t kVariedStepsPerSeed = 25'000;
 /// After this many runs, each change may be tried again.
 constexpr std::uint64_t kRunsPerSweep = 1000;
@@ -28,7 +30,8 @@ std::map<std::string, std::vector<std::size_t>> turns_by_kind(const Run& run) {
   std::map<std::string, std::vector<std::size_t>> turns;
   std::map<std::pair<std::string, std::string>, int> under_way;  // by receiver and type
   auto sent = run.messages.begin();
-  for (std::size_t number = 0; number < run.turns.size(); ++number) {
+  // The start and the schedule's steps, without any fault-free period.
+  for (std::size_t number = 0; number <= run.schedule.steps.value().size(); ++number) {
     const Turn& turn = run.turns[number];
     std::string kind = turn.message ? kind_of(run.messages[*turn.message]) : turn.step.type;
     kind += static_cast<char>(turn.step.verb);
@@ -80,6 +83,7 @@ class Explorer {
       const Candidate next = choose(varied.runs++);
       World world(simulator_.cluster(), simulator_.setup(), seed_, /*debug=*/false);
       direct_run(world, next.seed, next.variation);
+      if (!can_check_early(simulator_.setup())) run_fault_free_period(world);
       Result<Run> run = std::move(world).finish();
       if (!run.ok()) return run.error();
       varied.steps += run->turns.size() + simulator_.setup().nodes;
@@ -131,11 +135,24 @@ class Explorer {
   std::map<std::tuple<std::string, Variation::Change, std::uint32_t>, Candidate> candidates_;
 };
 
+/// The fault-free period of a built-in workload shows that the nodes serve. One's own may not.
+void judge_own_load(Simulator& simulator, Run& run) {
+  const auto own = simulator.cluster().operations(simulator.setup(), run.result.seed);
+  if (!own || run.result.outcome != sim::Outcome::kGood) return;
+  std::vector<VacuousReason>& vacuous = run.result.summary.vacuous;
+  verdict::judge_own_workload(own->ran_out, "", vacuous);
+  const auto load = std::ranges::count(run.schedule.steps.value(), Verb::kInvoke, &Step::verb);
+  const auto is_ok = [&](const Clients::Operation& operation) {
+    return operation.complete && run.result.history[*operation.complete].type == OpType::kOk;
+  };
+  if (std::none_of(run.operations.begin(), run.operations.begin() + load, is_ok))
+    vacuous.emplace_back(VacuousReason::kNeverOk, "no operation of the load succeeded");
+}
+
 }  // namespace
 
 Result<Varied> vary_runs(Simulator& simulator, std::uint64_t seed,
                          const std::function<bool(std::uint64_t steps)>& stop) {
-  if (!can_check_early(simulator.setup())) return Varied();
   Result<Varied> varied = Explorer(simulator, seed).run(stop);
   if (!varied.ok()) return varied;
   std::optional<Run>& failure = varied->failure;
@@ -147,10 +164,17 @@ Result<Varied> vary_runs(Simulator& simulator, std::uint64_t seed,
   return varied;
 }
 
+Unchecked no_varied_seed() {
+  return {"systematic-search",
+          fmt::format("the systematic search, which runs at each {}th seed", kSeedsPerVariedSeed)};
+}
+
 Result<Run> search_seed(Simulator& simulator, std::uint64_t seed,
                         const std::function<bool()>& is_interrupted) {
   Result<Run> run = simulator.run_checked(seed);
-  if (!run.ok() || run->result.outcome != sim::Outcome::kGood || seed % kSeedsPerVariedSeed != 0) return run;
+  if (!run.ok()) return run;
+  judge_own_load(simulator, *run);
+  if (run->result.outcome != sim::Outcome::kGood || !is_varied_seed(seed)) return run;
   Result<Varied> varied = vary_runs(
       simulator, seed, [&](std::uint64_t steps) { return steps >= kVariedStepsPerSeed || is_interrupted(); });
   if (!varied.ok()) return varied.error();

@@ -16,10 +16,17 @@ struct Varied {
   std::optional<Run> failure;  ///< the first run that is not valid
 };
 
-/// `stop` gets the steps that all runs have taken so far. The runs check only safety, so there are none
-/// unless can_check_early. They depend only on the program, the setup and the seed.
+/// `stop` gets the steps that all runs have taken so far. A run has a fault-free period only if its checks
+/// need one. The runs depend only on the program, the setup and the seed.
 [[nodiscard]] Result<Varied> vary_runs(Simulator& simulator, std::uint64_t seed,
                                        const std::function<bool(std::uint64_t steps)>& stop);
+
+inline constexpr std::uint64_t kSeedsPerVariedSeed = 50;
+[[nodiscard]] inline bool is_varied_seed(std::uint64_t seed) {
+  return seed % kSeedsPerVariedSeed == 0;
+}
+/// For a search that has found nothing, and had no such seed.
+[[nodiscard]] Unchecked no_varied_seed();
 
 /// All that a seed of `ordeal sim --bin` does: its random run, and for one seed in fifty the systematic
 /// search. Returns the first run that is not valid, or else the random one with the `events` of all.

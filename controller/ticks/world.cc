@@ -283,7 +283,7 @@ Result<Run> World::finish() && {
   if (!cluster_.generated.ok()) return cluster_.generated.error();
   if (violation_ && violation_->kind.empty()) return Error{ErrorCode::kInternal, violation_->text};
   sim::SimResult& result = run_.result;
-  if (violation_ && violation_->kind == too_many_values().kind) give_up(violation_->text);
+  if (violation_ && violation_->kind == kEventLimit) give_up(violation_->text);
   result.history = std::move(clients_.history);
   run_.operations = std::move(clients_.operations);
   result.events = run_.turns.size() - 1;

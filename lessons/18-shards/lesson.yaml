@@ -98,6 +98,6 @@ steps:
   - title: Stay linearizable while shards move
     points: 4
     needs_previous: true
-    search: {plan: search.yaml, real_time: faults.yaml}
+    search: {plan: search.yaml, varied_steps: 30000, real_time: faults.yaml}
     hints:
       - A crash can come between any two writes. Is the shard then in exactly one place?

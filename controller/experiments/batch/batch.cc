@@ -221,6 +221,8 @@ class ExperimentWork {
         reduced ? fmt::format(" (from {} of the {} planned runs per plan)", judgement.rounds, planned) : ""));
     for (const std::string& sentence : finding_sentences(experiment_, judgement))
       observer_.say("    " + sentence);
+    if (const std::string other = violations_sentence(experiment_, judgement); !other.empty())
+      observer_.say("    note: " + other);
   }
 
   [[nodiscard]] std::string verdict_words(const Judgement& judgement) const {

@@ -103,12 +103,12 @@ Result<std::string> program_identity(const Plan& plan, const std::string& beside
   });
 }
 
-Result<ProgramResult> run_program(const campaign::CampaignOptions& options) {
+Result<ProgramResult> run_program(const campaign::CampaignOptions& options, bool checks_determinism) {
   const Plan& plan = options.plan;
   const Result<ticks::ProgramFile> file = ticks::read_program(plan.maelstrom->bin, plan.maelstrom->args);
   if (!file.ok()) return file.error();
   Result<ticks::TimedRun> run = with_scratch([&](const std::string& scratch) {
-    return ticks::run_timed(plan, *file, {scratch, !options.store.empty(), plan.seed == 1U});
+    return ticks::run_timed(plan, *file, {scratch, !options.store.empty(), checks_determinism});
   });
   if (!run.ok()) return run.error();
   report::ReportInput input;

@@ -23,8 +23,9 @@ struct ProgramResult {
   std::vector<NodeSample> samples;
   std::string broken;  ///< what cut the run short, so that it measures nothing; empty: nothing did
 };
-/// It may be called from several threads at once. The seed 1 runs twice, to check that it repeats.
+/// It may be called from several threads at once. With `checks_determinism`, the nodes run twice.
 /// Requires: the plan has a seed.
-[[nodiscard]] Result<ProgramResult> run_program(const campaign::CampaignOptions& options);
+[[nodiscard]] Result<ProgramResult> run_program(const campaign::CampaignOptions& options,
+                                                bool checks_determinism);
 
 }  // namespace ordeal::experiments

@@ -81,7 +81,7 @@ RunRecord record_of(const Variant& plan, const campaign::RunResult& result,
 
 Result<campaign::RunResult> run_own_nodes(const campaign::CampaignOptions& options,
                                           std::vector<NodeSample>& samples) {
-  Result<ProgramResult> result = run_program(options);
+  Result<ProgramResult> result = run_program(options, /*checks_determinism=*/options.seed() == 1);
   if (!result.ok()) return result.error();
   // To replace such a run with another seed would hide the bug.
   if (!result->broken.empty()) return invalid_argument(result->broken);

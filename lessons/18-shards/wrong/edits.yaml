@@ -27,3 +27,19 @@ replies before the shard is on disk:
   says: before the reply to its install
   replace:
     'self.save(request["shard"])': 'pass'
+stores the owner and the values in two writes:
+  says: fails the check
+  replace:
+    'self.write(f"shard {number}", self.shards[number])': |-
+      self.write(f"shard {number}", self.shards[number] | {"values": None})
+              self.write(f"values {number}", [self.shards[number]["values"]])
+    "            self.hand_over(number)\n\n    def save": |-
+      #
+                  shard = self.shards[number]
+                  if f"shard {number}" in self.disk:
+                      shard["values"] = self.disk.get(f"values {number}", [None])[0]
+                  if shard["owner"] == self.name and shard["values"] is None:
+                      shard["values"] = {}
+                  self.hand_over(number)
+
+          def save

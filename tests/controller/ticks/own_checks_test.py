@@ -1,5 +1,6 @@
 """A user's own workloads, checks and measures, in searches and in experiments."""
 import json
+import re
 import shutil
 import unittest
 
@@ -51,6 +52,21 @@ outputs = [[next(iter(line)) for line in turn["output"]] for turn in map(json.lo
 early = any(kinds[:2] == ["write", "src"] for kinds in outputs)
 print(json.dumps({"verdict": "invalid" if early else "valid", "reason": "It replied before a sync."}))
 """}
+SYNCED_SURVIVES = """import json, sys
+written, synced, lost = [], [], False
+for turn in map(json.loads, sys.stdin):
+    body = turn["input"].get("body", {})
+    if body.get("type") == "init":
+        written = body["disk"].get("items", [])
+        lost = lost or written != synced
+    for line in turn["output"]:
+        written = line["value"] if "write" in line else written
+        synced = written if "sync" in line else synced
+print(json.dumps({"verdict": "invalid" if lost else "valid", "reason": "A synced write is lost."}))
+"""
+SCHEDULE = "version: 1\nworkload: stack\nnodes: 1\nnemesis: [kill]\nsteps:\n"
+CRASH_AFTER_PUSH = SCHEDULE + "- {invoke: push, node: n1, value: 1}\n- {crash: n1}\n"
+CRASH_IN_PUSH = SCHEDULE + "- {invoke: push, node: n1, value: 1, crash_after: 1}\n"
 MODEL, CHECK = "model: [python3, model.py]", "check: [python3, check.py]"
 SEARCH = "--workload stack --nodes 1 --nemesis kill --seeds 1..3 --jobs 1"
 PLAN = "version: 1\nnodes: 1\ntime_limit: 1s\nload: {rate: 40}\nmaelstrom: {bin: ., workload: stack}\n"
@@ -92,6 +108,49 @@ class OwnWorkload(NodeTest):
         self.assertIn("no node served the final size", self.sim("--workload stack --nodes 1", 1))
         self.assertIn("no node served the final size", self.ordeal("sim", "--plan", "plan.yaml", code=2))
 
+    def test_a_failure_of_the_model_answers_a_final_operation(self):
+        self.stack(CHECK.replace("check.py", "rules.py"), "value=len(self.items)", 'type="error", code=22')
+        (self.folder / "rules.py").write_text(
+            "import sys; sys.stdin.read(); print('{\"verdict\": \"valid\"}')")
+        self.assertIn("systematic search", self.sim(SEARCH, 0))
+
+    def test_a_load_that_is_refused_or_runs_out_is_vacuous(self):
+        self.stack(CHECK, "Stack().run()", "Stack.on_push = Stack.on_pop = lambda self, request: "
+                                           'self.reply(request, type="error", code=11)\nStack().run()')
+        for words in SEARCH, "--workload stack --nodes 1":
+            self.assertIn("no operation of the load succeeded", self.sim(words, 2))
+        self.stack(CHECK)
+        (self.folder / "ops.py").write_text(PROGRAMS["ops.py"].replace('os.environ["ORDEAL_COUNT"]', "2"))
+        self.assertIn("ran out", self.sim("--workload stack --nodes 1", 2))
+
+    def test_invariants_do_not_see_a_sync_that_a_crash_prevented(self):
+        self.stack(CHECK, "self.save()\n        self.reply(request)",
+                   'self.write("items", self.items)\n        self.reply(request)\n        self.sync()',
+                   "invariants: [python3, rules.py]")
+        (self.folder / "rules.py").write_text(SYNCED_SURVIVES)
+        (self.folder / "crash.yaml").write_text(CRASH_AFTER_PUSH)
+        self.sim("--plan crash.yaml", 0)
+        (self.folder / "plan.yaml").write_text(
+            PLAN.replace("1s", "3s") + "faults: {events: [{at: 1s, for: 1s, fault: kill, target: n1}]}\n")
+        self.assertIn("verdict: valid", self.ordeal("sim", "--plan", "plan.yaml", code=0))
+
+    def test_a_measure_does_not_move_a_crash(self):
+        self.stack(MODEL, "self.save()\n        self.reply(request)",
+                   'self.measure("pushes", 1)\n        self.reply(request)\n        self.save()')
+        (self.folder / "crash.yaml").write_text(CRASH_IN_PUSH)
+        self.sim("--plan crash.yaml", 1)
+
+    def test_a_timed_run_checks_determinism_with_any_seed(self):
+        self.stack(CHECK, "value=len(self.items)", "value=__import__('os').getpid()")
+        self.assertIn("differently", self.ordeal("sim", "--plan", "plan.yaml", "--seed", 2, code=1))
+
+    def test_an_experiment_tells_of_violations_that_it_does_not_measure(self):
+        self.stack(MODEL, ".pop()", ".pop(0)")
+        (self.folder / "e.yaml").write_text(
+            "{version: 1, name: e, question: Q, environments: [sim], runs: 6, plan: plan.yaml,"
+            " checks: [{measure: p50, f: push, most: 1s}]}")
+        self.assertIn("of 6 runs (simulator) had a violation", self.ordeal("experiment", "e.yaml", code=0))
+
     def test_invariants_see_writes_and_messages_in_order(self):
         rules = "invariants: [python3, rules.py]"
         self.stack(CHECK, more=rules)
@@ -101,6 +160,11 @@ class OwnWorkload(NodeTest):
         self.assertIn("before a sync", self.ordeal("sim", "--plan", "plan.yaml", code=1))
         (self.folder / "rules.py").write_text("oops")
         self.assertIn("NameError", self.sim("--workload stack --nodes 1", 2))
+
+    def test_the_systematic_search_runs_an_own_workload(self):
+        self.stack(CHECK)
+        out = self.sim("--workload stack --nodes 1 --nemesis kill --seed 50 --no-store", 0)
+        self.assertGreater(int(re.search(r"(\d+) steps in", out)[1]), 25_000)
 
     def test_mistakes_are_explained(self):
         for checks, words, told in [("", "", "program.yaml:2: workloads.stack lacks 'check'"),
