@@ -1,6 +1,7 @@
 #include "controller/plan/lock_rules.h"
 
 #include "controller/clients/lock/options.h"
+#include "controller/plan/common_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"
@@ -98,24 +99,6 @@ std::optional<PlanProblem> problem_without_locks(const Plan& plan) {
   return std::nullopt;
 }
 
-std::optional<PlanProblem> problem_of_lock_times(const LockPlan& lock) {
-  struct Range {
-    const char* path;
-    Duration value;
-    Duration low;
-    Duration high;
-  };
-  for (const Range& range : {Range{"lock.ttl", lock.ttl, milliseconds(10), seconds(3600)},
-                             Range{"lock.work", lock.work, Duration(), lock.ttl},
-                             Range{"lock.server_timeout", lock.server_timeout, milliseconds(1), seconds(60)},
-                             Range{"lock.retry_delay", lock.retry_delay, milliseconds(1), seconds(60)}}) {
-    if (range.low <= range.value && range.value <= range.high) continue;
-    return PlanProblem{range.path, fmt::format("is {}; allowed: {} to {}", print_duration(range.value),
-                                               print_duration(range.low), print_duration(range.high))};
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 bool uses_locks(const Plan& plan) {
@@ -138,7 +121,11 @@ std::optional<PlanProblem> find_problem_of_locks(const Plan& plan) {
     return PlanProblem{"workload.name", fmt::format("is lock, which needs lock servers or a replicated log, "
                                                     "and {} has neither. See `ordeal list protocols`",
                                                     plan.protocol)};
-  return problem_of_lock_times(plan.lock);
+  return first_problem(
+      {check_range("lock.ttl", plan.lock.ttl, milliseconds(10), seconds(3600)),
+       check_range("lock.work", plan.lock.work, Duration(), plan.lock.ttl),
+       check_range("lock.server_timeout", plan.lock.server_timeout, milliseconds(1), seconds(60)),
+       check_range("lock.retry_delay", plan.lock.retry_delay, milliseconds(1), seconds(60))});
 }
 
 bool lock_plan_asks_for(const Plan& plan, std::string_view checker) {

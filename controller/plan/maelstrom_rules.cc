@@ -1,6 +1,7 @@
 #include "controller/plan/maelstrom_rules.h"
 
 #include "common/user_text.h"
+#include "controller/plan/common_rules.h"
 #include "controller/plan/system_kind.h"
 #include "workloads/catalog.h"
 #include "workloads/maelstrom_checks.h"
@@ -14,8 +15,6 @@
 namespace ordeal {
 namespace maelstrom_rules {
 namespace {
-
-using Problem = std::optional<PlanProblem>;
 
 /// A single value counts as a list of one. Anything else becomes a text that no rule accepts.
 void read_texts(OptionReader& reader, std::string_view name, std::vector<std::string>& into) {
@@ -39,29 +38,6 @@ double read_fraction(const std::string& text) {
   double fraction = -1;
   const char* end = text.data() + text.size();
   return std::from_chars(text.data(), end, fraction).ptr == end ? fraction : -1;
-}
-
-Problem one_of(std::string_view key, std::string_view word, const std::vector<std::string_view>& known) {
-  if (std::ranges::find(known, word) != known.end()) return std::nullopt;
-  return PlanProblem{fmt::format("maelstrom.{}", key),
-                     fmt::format("is '{}'; allowed: {}{}", terminal_text(word), fmt::join(known, ", "),
-                                 did_you_mean(word, known))};
-}
-
-Problem within(std::string_view key, std::uint32_t value, std::uint32_t high) {
-  if (1 <= value && value <= high) return std::nullopt;
-  return PlanProblem{fmt::format("maelstrom.{}", key), fmt::format("is {}; allowed: 1 to {}", value, high)};
-}
-
-Problem within(std::string_view key, Duration value, Duration low, Duration high) {
-  if (low <= value && value <= high) return std::nullopt;
-  return PlanProblem{fmt::format("maelstrom.{}", key),
-                     fmt::format("is {}; allowed: {} to {}", print_duration(value), print_duration(low),
-                                 print_duration(high))};
-}
-
-Problem unless(bool fine, std::string_view path, std::string_view message) {
-  return fine ? Problem() : PlanProblem{std::string(path), std::string(message)};
 }
 
 /// A name is also the name of a file, and stands unescaped in messages.
@@ -91,7 +67,7 @@ Problem check_names(const Plan& plan) {
 Problem check_models(const std::vector<std::string>& models) {
   const std::vector<std::string_view> known = maelstrom_model_names();
   for (const std::string& model : models) {
-    if (Problem problem = one_of("consistency_models", model, known)) return problem;
+    if (Problem problem = check_name_known("maelstrom.consistency_models", model, known)) return problem;
   }
   return unless(!models.empty(), "maelstrom.consistency_models", "is empty");
 }
@@ -200,23 +176,25 @@ std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan) {
   const MaelstromWorkloadOptions& workload = section.workload;
   const auto is_text = [](const std::string& arg) { return arg.find('\0') == std::string::npos; };
   const bool marks_latency = section.max_median_latency != Duration() || section.max_latency != Duration();
-  const std::initializer_list<Problem> problems = {
+  return first_problem({
       unless(!section.bin.empty(), "maelstrom.bin", "is missing. It names the program that runs a node"),
       unless(std::ranges::all_of(section.args, is_text), "maelstrom.args", "must be a list of single values"),
       may_be_own_workload(plan.workload.name) || plan.workload.name == kNoWorkload
           ? Problem()
-          : one_of("workload", plan.workload.name, maelstrom_workload_names()),
-      one_of("topology", section.topology, {"grid", "line", "total", "tree", "tree2", "tree3", "tree4"}),
-      one_of("latency_dist", section.latency_dist, {"constant", "uniform", "exponential"}),
+          : check_name_known("maelstrom.workload", plan.workload.name, maelstrom_workload_names()),
+      check_name_known("maelstrom.topology", section.topology,
+                       {"grid", "line", "total", "tree", "tree2", "tree3", "tree4"}),
+      check_name_known("maelstrom.latency_dist", section.latency_dist,
+                       {"constant", "uniform", "exponential"}),
       check_names(plan),
       check_models(workload.consistency_models),
-      within("rate_per", plan.load.per, seconds(1), seconds(1000)),
-      within("latency", section.latency, Duration(), seconds(60)),
-      within("init_timeout", section.init_timeout, milliseconds(100), seconds(20)),
-      within("final_wait", section.final_wait, Duration(), seconds(3600)),
-      within("key_count", workload.key_count, 10'000),
-      within("max_txn_length", workload.max_txn_length, 1000),
-      within("max_writes_per_key", workload.max_writes_per_key, 1'000'000'000),
+      check_range("maelstrom.rate_per", plan.load.per, seconds(1), seconds(1000)),
+      check_range("maelstrom.latency", section.latency, Duration(), seconds(60)),
+      check_range("maelstrom.init_timeout", section.init_timeout, milliseconds(100), seconds(20)),
+      check_range("maelstrom.final_wait", section.final_wait, Duration(), seconds(3600)),
+      check_range("maelstrom.key_count", workload.key_count, 1, 10'000),
+      check_range("maelstrom.max_txn_length", workload.max_txn_length, 1, 1000),
+      check_range("maelstrom.max_writes_per_key", workload.max_writes_per_key, 1, 1'000'000'000),
       unless(workload.availability >= 0 && workload.availability <= 1, "maelstrom.availability",
              "must be total or a number from 0 to 1"),
       unless(!marks_latency || plan.workload.name == "broadcast" || plan.workload.name == "g-set",
@@ -224,17 +202,12 @@ std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan) {
       unless(plan.system == SystemPlan(), "system", "cannot be combined with the section maelstrom"),
       unless(!plan.client.policy.is_used() && !plan.client.retry && plan.client.sticky, "client",
              "may set only operation_timeout for Maelstrom nodes"),
-  };
-  for (const Problem& problem : problems) {
-    if (problem) return problem;
-  }
-  return std::nullopt;
+  });
 }
 
 std::optional<PlanProblem> find_problem_in_real_time(const Plan& plan) {
-  using namespace maelstrom_rules;
   if (plan.load.open) return PlanProblem{"load.mode", "must be closed for Maelstrom nodes in real time"};
-  return one_of("workload", plan.workload.name, maelstrom_workload_names());
+  return check_name_known("maelstrom.workload", plan.workload.name, maelstrom_workload_names());
 }
 
 std::vector<std::string> maelstrom_node_ids(const Plan& plan) {

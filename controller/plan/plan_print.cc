@@ -22,12 +22,19 @@ std::string range(Duration low, Duration high) {
   return fmt::format("[{}, {}]", print_duration(low), print_duration(high));
 }
 
+/// ", KEY: TEXT" in a map on one line. Nothing if the text is empty.
+std::string text_key(std::string_view key, const std::string& text) {
+  return text.empty() ? "" : fmt::format(", {}: {}", key, quoted_yaml(text));
+}
+
+std::string texts_key(std::string_view key, std::vector<std::string> texts) {
+  std::ranges::transform(texts, texts.begin(), quoted_yaml);
+  return texts.empty() ? "" : fmt::format(", {}: {}", key, list(texts));
+}
+
 std::string next_release_keys(const NextRelease& next) {
-  std::string text = next.chart.empty() ? "" : ", chart: " + quoted_yaml(next.chart);
-  for (auto [key, paths] : {std::pair("manifests", next.manifests), {"values", next.values}}) {
-    std::ranges::transform(paths, paths.begin(), quoted_yaml);
-    if (!paths.empty()) text += fmt::format(", {}: {}", key, list(paths));
-  }
+  std::string text = text_key("chart", next.chart) + texts_key("manifests", next.manifests) +
+                     texts_key("values", next.values);
   std::vector<std::string> settings;
   for (const auto& [name, value] : next.settings)
     settings.push_back(quoted_yaml(name) + ": " + quoted_yaml(value));
@@ -37,20 +44,12 @@ std::string next_release_keys(const NextRelease& next) {
 std::string fault_and_target(const FaultRequest& request) {
   std::string text = "fault: " + request.fault;
   if (!request.shape.empty()) text += ", shape: " + request.shape;
-  if (!request.target.empty()) text += ", target: " + quoted_yaml(request.target);
-  if (!request.to.empty()) text += ", to: " + quoted_yaml(request.to);
+  text += text_key("target", request.target) + text_key("to", request.to);
   if (request.reject) text += ", reject: true";
-  if (!request.role.empty()) text += ", role: " + quoted_yaml(request.role);
-  std::vector<std::string> files(request.files.size());
-  std::ranges::transform(request.files, files.begin(), quoted_yaml);
-  if (!files.empty()) text += ", files: " + list(files);
+  text += text_key("role", request.role) + texts_key("files", request.files);
   if (request.lasting) text += ", lasting: true";
   const MessageKeys& keys = request.messages;
-  if (!keys.method.empty()) text += ", method: " + quoted_yaml(keys.method);
-  if (!keys.path.empty()) text += ", path: " + quoted_yaml(keys.path);
-  std::vector<std::string> hosts(keys.names.size());
-  std::ranges::transform(keys.names, hosts.begin(), quoted_yaml);
-  if (!hosts.empty()) text += ", names: " + list(hosts);
+  text += text_key("method", keys.method) + text_key("path", keys.path) + texts_key("names", keys.names);
   if (!keys.kinds.empty()) text += ", messages: " + list(keys.kinds);
   if (keys.silent) text += ", silent: true";
   if (keys.reply) text += ", reply: true";
@@ -75,16 +74,14 @@ std::string event_line(const FaultEvent& event) {
     line += fmt::format(", when: {}", event.trigger->name());
     const FilePoint& point = event.trigger->point;
     if (!point.call.empty()) line += ", call: " + point.call;
-    if (!point.file.empty()) line += ", file: " + quoted_yaml(point.file);
-    if (!point.follows.empty()) line += ", follows: " + quoted_yaml(point.follows);
+    line += text_key("file", point.file) + text_key("follows", point.follows);
     const NetPoint& send = event.trigger->send;
-    if (!send.peer.empty()) line += ", peer: " + quoted_yaml(send.peer);
-    if (!send.begins.empty()) line += ", begins: " + quoted_yaml(send.begins);
+    line += text_key("peer", send.peer) + text_key("begins", send.begins);
     if (send.unsynced) line += ", unsynced: true";
     if (event.trigger->within) line += ", within: " + print_duration(*event.trigger->within);
     if (event.trigger->skips) line += ", skip: true";
     if (event.races) line += ", race: true";
-    if (!event.trigger->node.empty()) line += ", node: " + quoted_yaml(event.trigger->node);
+    line += text_key("node", event.trigger->node);
     line += fmt::format(", count: {}, after: {}", event.trigger->count, print_duration(event.trigger->after));
   }
   line += fmt::format(", for: {}, {}", print_duration(event.length), fault_and_target(event.request));

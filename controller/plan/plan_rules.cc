@@ -2,6 +2,8 @@
 
 #include "common/remote.h"
 #include "common/user_text.h"
+#include "controller/plan/common_rules.h"
+#include "controller/plan/components.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/maelstrom_rules.h"
@@ -30,8 +32,6 @@
 namespace ordeal {
 namespace {
 
-using Problem = std::optional<PlanProblem>;
-
 constexpr Duration kTimeLimitMax = seconds(24 * 3600);
 constexpr Duration kClientTimeoutMin = milliseconds(10);
 constexpr Duration kClientTimeoutMax = seconds(600);
@@ -42,24 +42,6 @@ constexpr std::size_t kEventsMax = 1000;
 constexpr std::size_t kStandingMax = 100;
 constexpr std::uint64_t kTriggerCountMax = 1'000'000;
 constexpr std::uint32_t kOverlapMax = 8;
-
-Problem check_name_known(std::string path, std::string_view name,
-                         const std::vector<std::string_view>& known) {
-  if (std::ranges::count(known, name) > 0) return std::nullopt;
-  return PlanProblem{std::move(path), fmt::format("is '{}'; allowed: {}{}", terminal_text(name),
-                                                  fmt::join(known, ", "), did_you_mean(name, known))};
-}
-
-Problem check_range(std::string path, std::uint64_t value, std::uint64_t low, std::uint64_t high) {
-  if (low <= value && value <= high) return std::nullopt;
-  return PlanProblem{std::move(path), fmt::format("is {}; allowed: {} to {}", value, low, high)};
-}
-
-Problem check_range(std::string path, Duration value, Duration low, Duration high) {
-  if (low <= value && value <= high) return std::nullopt;
-  return PlanProblem{std::move(path), fmt::format("is {}; allowed: {} to {}", print_duration(value),
-                                                  print_duration(low), print_duration(high))};
-}
 
 /// A range to draw from: from `low` to the run's length, and the right way round.
 Problem check_span(std::string path, Duration from, Duration to, Duration low, Duration time_limit) {
@@ -82,13 +64,8 @@ Problem first(std::initializer_list<std::function<Problem()>> checks) {
 
 /// The store names a directory after it.
 Problem check_plan_name(const std::string& name) {
-  const auto fits = [](char c) {
-    return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
-  };
-  const bool good = !name.empty() && name.size() <= kNameSizeMax && name.front() != '.' &&
-                    name.front() != '-' && std::all_of(name.begin(), name.end(), fits);
-  if (good) return std::nullopt;
+  if (is_component_name(name) && name.size() <= kNameSizeMax && name.front() != '.' && name.front() != '-')
+    return std::nullopt;
   return PlanProblem{
       "name",
       fmt::format("is '{}'; allowed: 1 to {} characters of A-Z a-z 0-9 . _ -, not starting with . or -",
@@ -121,15 +98,11 @@ Status check_request(const FaultRequest& written, const Plan& plan) {
   return own ? check_command_fault(request, plan.nodes) : check_fault(request, plan.nodes);
 }
 
-Problem check_load(const Plan& plan) {
-  return first({
-      [&] { return check_range("load.concurrency", plan.load.concurrency, 1, 1000); },
-      [&] { return check_range("load.rate", plan.load.rate, 0, 1'000'000); },
-      [&]() -> Problem {
-        if (!plan.load.open || plan.load.rate > 0) return std::nullopt;
-        return PlanProblem{"load.rate", "is 0, but an open loop needs a rate; allowed: 1 to 1000000"};
-      },
-  });
+Problem check_load(const LoadPlan& load) {
+  return first_problem({check_range("load.concurrency", load.concurrency, 1, 1000),
+                        check_range("load.rate", load.rate, 0, 1'000'000),
+                        unless(!load.open || load.rate > 0, "load.rate",
+                               "is 0, but an open loop needs a rate; allowed: 1 to 1000000")});
 }
 
 Problem check_workload(const Plan& plan) {
@@ -146,24 +119,16 @@ Problem check_workload(const Plan& plan) {
 }
 
 Problem check_client(const ClientPlan& client) {
-  return first({
-      [&] {
-        return check_range("client.operation_timeout", client.operation_timeout, kClientTimeoutMin,
-                           kClientTimeoutMax);
-      },
-      [&] {
-        return check_range("client.attempt_timeout", client.attempt_timeout, kClientTimeoutMin,
-                           kClientTimeoutMax);
-      },
-      [&]() -> Problem {
-        if (!client.retry || client.attempt_timeout < client.operation_timeout) return std::nullopt;
-        return PlanProblem{
-            "client.attempt_timeout",
-            fmt::format("is {}, which is not below operation_timeout {}, so nothing would be retried. Lower "
-                        "it, or raise operation_timeout",
-                        print_duration(client.attempt_timeout), print_duration(client.operation_timeout))};
-      },
-  });
+  for (const auto& [path, timeout] : {std::pair("client.operation_timeout", client.operation_timeout),
+                                      {"client.attempt_timeout", client.attempt_timeout}}) {
+    if (Problem problem = check_range(path, timeout, kClientTimeoutMin, kClientTimeoutMax)) return problem;
+  }
+  if (!client.retry || client.attempt_timeout < client.operation_timeout) return std::nullopt;
+  return PlanProblem{
+      "client.attempt_timeout",
+      fmt::format("is {}, which is not below operation_timeout {}, so nothing would be retried. Lower "
+                  "it, or raise operation_timeout",
+                  print_duration(client.attempt_timeout), print_duration(client.operation_timeout))};
 }
 
 Problem check_random(const RandomFaults& random, const Plan& plan) {
@@ -193,16 +158,11 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
                        fmt::format("has {}, but no combination of its shapes and targets works with {} nodes",
                                    kind, plan.nodes)};
   }
-  return first({
-      [&] { return check_range("faults.random.overlap", random.overlap, 1, kOverlapMax); },
-      [&] {
-        return check_span("faults.random.gap", random.gap_min, random.gap_max, Duration(), plan.time_limit);
-      },
-      [&] {
-        return check_span("faults.random.duration", random.duration_min, random.duration_max,
-                          kRandomFaultLengthMin, plan.time_limit);
-      },
-  });
+  return first_problem(
+      {check_range("faults.random.overlap", random.overlap, 1, kOverlapMax),
+       check_span("faults.random.gap", random.gap_min, random.gap_max, Duration(), plan.time_limit),
+       check_span("faults.random.duration", random.duration_min, random.duration_max, kRandomFaultLengthMin,
+                  plan.time_limit)});
 }
 
 /// Its agent cannot look up a name at each send.
@@ -246,14 +206,10 @@ Problem check_trigger(const FaultTrigger& trigger, const std::string& path, cons
           fmt::format("has '{}', which is not a path within the node's data folder. Write it as in wal/#.log",
                       terminal_text(file))};
   }
-  return first({
-      [&] {
-        return check_range(path + ".within", trigger.within.value_or(plan.time_limit), milliseconds(1),
-                           plan.time_limit);
-      },
-      [&] { return check_range(path + ".count", trigger.count, 1, kTriggerCountMax); },
-      [&] { return check_range(path + ".after", trigger.after, Duration(), plan.time_limit); },
-  });
+  return first_problem({check_range(path + ".within", trigger.within.value_or(plan.time_limit),
+                                    milliseconds(1), plan.time_limit),
+                        check_range(path + ".count", trigger.count, 1, kTriggerCountMax),
+                        check_range(path + ".after", trigger.after, Duration(), plan.time_limit)});
 }
 
 Problem check_event(const FaultEvent& event, std::size_t number, const Plan& plan) {
@@ -334,21 +290,17 @@ Problem check_plants(const Plan& plan) {
 }
 
 Problem check_sim(const SimPlan& sim, Duration time_limit) {
-  const auto share = [](const char* path, std::uint32_t value) { return check_range(path, value, 0, 1000); };
-  return first({
-      [&] { return check_span("sim.delay", sim.delay_min, sim.delay_max, Duration(), time_limit); },
-      [&] {
-        return check_span("sim.client_delay", sim.client_delay_min, sim.client_delay_max, Duration(),
-                          time_limit);
-      },
-      [&] { return check_span("sim.sync", sim.sync_min, sim.sync_max, Duration(), time_limit); },
-      [&] { return check_range("sim.slow_max", sim.slow_max, Duration(), time_limit); },
-      [&] { return check_range("sim.clock_offset", sim.clock_offset_max, Duration(), kTimeLimitMax); },
-      [&] { return share("sim.slow", sim.slow); },
-      [&] { return share("sim.loss", sim.loss); },
-      [&] { return share("sim.client_loss", sim.client_loss); },
-      [&] { return share("sim.duplicates", sim.duplicates); },
-      [&] { return share("sim.kept_by_cuts", sim.kept_by_cuts); },
+  return first_problem({
+      check_span("sim.delay", sim.delay_min, sim.delay_max, Duration(), time_limit),
+      check_span("sim.client_delay", sim.client_delay_min, sim.client_delay_max, Duration(), time_limit),
+      check_span("sim.sync", sim.sync_min, sim.sync_max, Duration(), time_limit),
+      check_range("sim.slow_max", sim.slow_max, Duration(), time_limit),
+      check_range("sim.clock_offset", sim.clock_offset_max, Duration(), kTimeLimitMax),
+      check_range("sim.slow", sim.slow, 0, 1000),
+      check_range("sim.loss", sim.loss, 0, 1000),
+      check_range("sim.client_loss", sim.client_loss, 0, 1000),
+      check_range("sim.duplicates", sim.duplicates, 0, 1000),
+      check_range("sim.kept_by_cuts", sim.kept_by_cuts, 0, 1000),
   });
 }
 
@@ -379,7 +331,7 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
       [&] { return check_protocol_known(plan.protocol); },
       [&] { return check_range("nodes", plan.nodes, 1, system_kind(plan).nodes_max); },
       [&] { return check_range("time_limit", plan.time_limit, seconds(1), kTimeLimitMax); },
-      [&] { return check_load(plan); },
+      [&] { return check_load(plan.load); },
       [&] { return check_workload(plan); },
       [&] { return find_problem_of_model(plan); },
       [&] { return check_client(plan.client); },

@@ -251,11 +251,6 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
                              "Some faults also need 'shape' and 'target'",
                              path, key));
   }
-  for (const char* key : {"node", "count", "after", "within", "race"}) {
-    if (const YamlNode* member = node.find(key); member != nullptr && !waits)
-      fail(*member,
-           fmt::format("{}.{} applies only to an event with 'when'. Add 'when', or remove it", path, key));
-  }
   const bool at_file = trigger.kind == NodeEventKind::kFileCall;
   const bool at_send = trigger.kind == NodeEventKind::kNetCall;
   const auto refuse_unless = [&](bool applies, std::initializer_list<const char*> keys, const char* needed) {
@@ -264,6 +259,7 @@ FaultEvent read_event(const YamlNode& node, const std::string& path) {
         fail(*member, fmt::format("{}.{} applies only to an event with {}", path, key, needed));
     }
   };
+  refuse_unless(waits, {"node", "count", "after", "within", "race"}, "'when'. Add 'when', or remove it");
   refuse_unless(at_file, {"call", "follows"}, "'when: file-call'");
   refuse_unless(at_file || trigger.send.unsynced, {"file"}, "'when: file-call' or 'unsynced: true'");
   refuse_unless(at_file || at_send, {"skip"}, "'when: file-call' or 'when: net-call'");
@@ -443,7 +439,7 @@ int line_in_plan(std::string_view text, std::string_view path) {
 }
 
 bool plan_says(std::string_view text, std::string_view path) {
-  return plan_yaml::find_in_plan(text, path).found;
+  return !text.empty() && plan_yaml::find_in_plan(text, path).found;
 }
 
 }  // namespace ordeal

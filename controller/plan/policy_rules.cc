@@ -1,5 +1,6 @@
 #include "controller/plan/policy_rules.h"
 
+#include "controller/plan/common_rules.h"
 #include "controller/plan/lock_rules.h"
 
 #include <fmt/format.h>
@@ -11,20 +12,11 @@ namespace {
 
 constexpr Duration kPolicyTimeMax = seconds(600);
 
-std::optional<PlanProblem> policy_count(const char* path, std::uint32_t value, std::uint32_t most) {
-  if (1 <= value && value <= most) return std::nullopt;
-  return PlanProblem{path, fmt::format("is {}; allowed: 1 to {}", value, most)};
-}
-
-std::optional<PlanProblem> policy_time(const char* path, Duration value, Duration least) {
-  if (least <= value && value <= kPolicyTimeMax) return std::nullopt;
-  return PlanProblem{path, fmt::format("is {}; allowed: {} to {}", print_duration(value),
-                                       print_duration(least), print_duration(kPolicyTimeMax))};
-}
-
 std::optional<PlanProblem> problem_of_backoff(const BackoffPolicy& backoff, Duration operation_timeout) {
-  if (auto problem = policy_time("client.backoff.first", backoff.first, milliseconds(1))) return problem;
-  if (auto problem = policy_time("client.backoff.most", backoff.most, backoff.first)) return problem;
+  if (auto problem = check_range("client.backoff.first", backoff.first, milliseconds(1), kPolicyTimeMax))
+    return problem;
+  if (auto problem = check_range("client.backoff.most", backoff.most, backoff.first, kPolicyTimeMax))
+    return problem;
   if (backoff.first < operation_timeout) return std::nullopt;
   return PlanProblem{"client.backoff.first",
                      fmt::format("is {}, which leaves no time for a retry within operation_timeout {}. Lower "
@@ -41,7 +33,7 @@ std::optional<PlanProblem> problem_of_retries(const ClientPlan& client) {
     if (!policy.sessions) return PlanProblem{"client.sessions", kNeedsAttempts};
     return std::nullopt;
   }
-  if (auto problem = policy_count("client.attempts", *policy.attempts, 100)) return problem;
+  if (auto problem = check_range("client.attempts", *policy.attempts, 1, 100)) return problem;
   if (client.attempt_timeout > client.operation_timeout) {
     return PlanProblem{
         "client.attempt_timeout",
@@ -56,16 +48,17 @@ std::optional<PlanProblem> problem_of_retries(const ClientPlan& client) {
 
 std::optional<PlanProblem> problem_of_limits(const ClientPolicy& policy) {
   if (const auto& breaker = policy.breaker) {
-    if (auto problem = policy_count("client.breaker.of", breaker->of, 10'000)) return problem;
-    if (auto problem = policy_count("client.breaker.failures", breaker->failures, breaker->of)) {
+    if (auto problem = check_range("client.breaker.of", breaker->of, 1, 10'000)) return problem;
+    if (auto problem = check_range("client.breaker.failures", breaker->failures, 1, breaker->of)) {
       problem->message += ", the value of 'of'";
       return problem;
     }
-    if (auto problem = policy_time("client.breaker.open", breaker->open, milliseconds(1))) return problem;
+    if (auto problem = check_range("client.breaker.open", breaker->open, milliseconds(1), kPolicyTimeMax))
+      return problem;
     if (breaker->reroute && !breaker->per_node)
       return PlanProblem{"client.breaker.reroute", "needs a breaker for each node. Set per to node"};
   }
-  return policy.open_max ? policy_count("client.open_max", *policy.open_max, 10'000) : std::nullopt;
+  return policy.open_max ? check_range("client.open_max", *policy.open_max, 1, 10'000) : std::nullopt;
 }
 
 std::optional<PlanProblem> problem_of_routing(const Plan& plan) {
@@ -82,8 +75,8 @@ std::optional<PlanProblem> problem_of_routing(const Plan& plan) {
   if (!policy.view) return std::nullopt;
   if (!policy.balance)
     return PlanProblem{"client.view", "describes load balancers, and the plan has none. Add client.balance"};
-  if (auto problem = policy_count("client.view.groups", policy.view->groups, 1000)) return problem;
-  return policy_time("client.view.age", policy.view->age, Duration());
+  if (auto problem = check_range("client.view.groups", policy.view->groups, 1, 1000)) return problem;
+  return check_range("client.view.age", policy.view->age, Duration(), kPolicyTimeMax);
 }
 
 }  // namespace

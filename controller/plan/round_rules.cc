@@ -1,5 +1,6 @@
 #include "controller/plan/round_rules.h"
 
+#include "controller/plan/common_rules.h"
 #include "controller/plan/system_kind.h"
 
 #include <fmt/format.h>
@@ -14,8 +15,7 @@ constexpr std::uint32_t kRoundsMax = 10'000;
 std::optional<PlanProblem> check_round_event(const FaultEvent& event, const std::string& path) {
   if (event.round == 0)
     return PlanProblem{path, "lacks 'round'. If one event has a round, all must have one"};
-  if (event.round > kRoundsMax)
-    return PlanProblem{path + ".round", fmt::format("is {}; allowed: 1 to {}", event.round, kRoundsMax)};
+  if (Problem problem = check_range(path + ".round", event.round, 1, kRoundsMax)) return problem;
   if (event.every || event.rolling)
     return PlanProblem{path + ".round", "cannot be combined with every or rolling. Use faults.repeat"};
   if (event.trigger && !event.trigger->within)
@@ -46,9 +46,7 @@ std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan) {
     if (!has_rounds) return PlanProblem{path + ".race", "applies only within a round. Add 'round'"};
     if (auto problem = check_round_event(plan.fault_events[i], path)) return problem;
   }
-  if (plan.rounds_repeat < 1 || plan.rounds_repeat > kRoundsMax)
-    return PlanProblem{"faults.repeat",
-                       fmt::format("is {}; allowed: 1 to {}", plan.rounds_repeat, kRoundsMax)};
+  if (Problem problem = check_range("faults.repeat", plan.rounds_repeat, 1, kRoundsMax)) return problem;
   if (!has_rounds && plan.rounds_repeat != 1 && (!plan.fault_events.empty() || plan.random_faults))
     return PlanProblem{"faults.repeat", "repeats rounds, but no event has 'round'. Add it, or use 'every'"};
   if (has_rounds && (plan.random_faults || !plan.standing_faults.empty()))
