@@ -7,16 +7,12 @@
 namespace ordeal {
 namespace {
 
-const std::string* text(const Value& value) {
-  return value.as_string();
-}
-
 /// One of [r KEY nil], [w KEY VALUE] and [append KEY ELEMENT].
 std::optional<kv::Step> micro_step(const Value& micro_op) {
   const Value::List* parts = micro_op.as_list();
   if (parts == nullptr || parts->size() != 3) return std::nullopt;
-  const std::string* f = text((*parts)[0]);
-  const std::string* key = text((*parts)[1]);
+  const std::string* f = (*parts)[0].as_string();
+  const std::string* key = (*parts)[1].as_string();
   if (f == nullptr || key == nullptr) return std::nullopt;
   if (*f == "r") return kv::Step{kv::StepKind::kGet, *key, {}, {}};
   auto value = to_bytes((*parts)[2]);
@@ -27,18 +23,18 @@ std::optional<kv::Step> micro_step(const Value& micro_op) {
 }  // namespace
 
 std::vector<kv::Step> register_steps(const Op& op) {
-  const std::string* key = text(op.key);
+  const std::string* key = op.key.as_string();
   if (key == nullptr) return {};
   if (op.f == "read") return {{kv::StepKind::kGet, *key, {}, {}}};
   if (op.f == "write") {
-    const std::string* value = text(op.value);
+    const std::string* value = op.value.as_string();
     if (value == nullptr) return {};
     return {{kv::StepKind::kPut, *key, *value, {}}};
   }
   const Value::List* pair = op.value.as_list();
   if (op.f != "cas" || pair == nullptr || pair->size() != 2) return {};
-  const std::string* expected = text((*pair)[0]);
-  const std::string* value = text((*pair)[1]);
+  const std::string* expected = (*pair)[0].as_string();
+  const std::string* value = (*pair)[1].as_string();
   if (value == nullptr || (expected == nullptr && !(*pair)[0].is_nil())) return {};
   kv::Step step{kv::StepKind::kCas, *key, *value, {}};
   if (expected != nullptr) step.expected = *expected;

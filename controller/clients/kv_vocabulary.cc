@@ -59,15 +59,18 @@ KvMeaning bank_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/, con
   return {.value = std::move(balances)};
 }
 
+/// One step on the operation's key. Empty if that is not a text, or if the step lacks its value.
+std::vector<kv::Step> step_on_key(kv::StepKind kind, const Op& op, std::optional<Bytes> value = Bytes()) {
+  const std::string* key = op.key.as_string();
+  if (key == nullptr || !value) return {};
+  return {{kind, *key, std::move(*value), {}}};
+}
+
 /// Sets and counters: `add`, `read`.
 template <kv::StepKind kAdding>
 std::vector<kv::Step> add_and_read_steps(const Op& op) {
-  const std::string* key = op.key.as_string();
-  if (key == nullptr) return {};
-  if (op.f == "read") return {{kv::StepKind::kGet, *key, {}, {}}};
-  auto value = to_bytes(op.value);
-  if (op.f != "add" || !value) return {};
-  return {{kAdding, *key, std::move(*value), {}}};
+  if (op.f == "read") return step_on_key(kv::StepKind::kGet, op);
+  return op.f == "add" ? step_on_key(kAdding, op, to_bytes(op.value)) : std::vector<kv::Step>();
 }
 
 KvMeaning set_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/, const KvAnswer& answer,
@@ -87,9 +90,7 @@ KvMeaning counter_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/, 
 
 /// An id is the next number of a counter.
 std::vector<kv::Step> unique_ids_steps(const Op& op) {
-  const std::string* key = op.key.as_string();
-  if (key == nullptr || op.f != "generate") return {};
-  return {{kv::StepKind::kAdd, *key, "1", {}}};
+  return op.f == "generate" ? step_on_key(kv::StepKind::kAdd, op, "1") : std::vector<kv::Step>();
 }
 
 KvMeaning unique_ids_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/, const KvAnswer& answer,
@@ -99,12 +100,8 @@ KvMeaning unique_ids_meaning(const Op& op, const std::vector<kv::Step>& /*asked*
 }
 
 std::vector<kv::Step> queue_steps(const Op& op) {
-  const std::string* key = op.key.as_string();
-  if (key == nullptr) return {};
-  if (op.f == "dequeue") return {{kv::StepKind::kGet, *key, {}, {}}};
-  auto value = to_bytes(op.value);
-  if (op.f != "enqueue" || !value) return {};
-  return {{kv::StepKind::kAppend, *key, std::move(*value), {}}};
+  if (op.f == "enqueue") return step_on_key(kv::StepKind::kAppend, op, to_bytes(op.value));
+  return op.f == "dequeue" ? step_on_key(kv::StepKind::kGet, op) : std::vector<kv::Step>();
 }
 
 /// A dequeue looks, and then takes away what it has seen. So a consumer whose second request is lost has its
@@ -123,11 +120,8 @@ KvMeaning queue_meaning(const Op& op, const std::vector<kv::Step>& asked, const 
 
 /// A replicated set, from which elements are removed too. Removing what is not there does nothing.
 std::vector<kv::Step> crdt_set_steps(const Op& op) {
-  if (op.f != "remove") return add_and_read_steps<kv::StepKind::kAppend>(op);
-  const std::string* key = op.key.as_string();
-  auto value = to_bytes(op.value);
-  if (key == nullptr || !value) return {};
-  return {{kv::StepKind::kRemove, *key, std::move(*value), {}}};
+  if (op.f == "remove") return step_on_key(kv::StepKind::kRemove, op, to_bytes(op.value));
+  return add_and_read_steps<kv::StepKind::kAppend>(op);
 }
 
 KvMeaning crdt_set_meaning(const Op& op, const std::vector<kv::Step>& asked, const KvAnswer& answer,
@@ -165,14 +159,10 @@ KvMeaning crdt_map_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/,
 
 /// Registers of whole numbers; to write null is to delete.
 std::vector<kv::Step> crdt_register_steps(const Op& op) {
-  const std::string* key = op.key.as_string();
-  if (key == nullptr) return {};
-  if (op.f == "read") return {{kv::StepKind::kGet, *key, {}, {}}};
+  if (op.f == "read") return step_on_key(kv::StepKind::kGet, op);
   if (op.f != "write") return {};
-  if (op.value.is_nil()) return {{kv::StepKind::kDelete, *key, {}, {}}};
-  auto value = to_bytes(op.value);
-  if (!value) return {};
-  return {{kv::StepKind::kPut, *key, std::move(*value), {}}};
+  if (op.value.is_nil()) return step_on_key(kv::StepKind::kDelete, op);
+  return step_on_key(kv::StepKind::kPut, op, to_bytes(op.value));
 }
 
 KvMeaning crdt_register_meaning(const Op& op, const std::vector<kv::Step>& /*asked*/, const KvAnswer& answer,

@@ -44,12 +44,6 @@ constexpr std::array kErrorTable = {
     ErrorRow{409, "aborted", true, true},
 };
 
-const ErrorRow* find_row(int status, std::string_view code) {
-  const auto it = std::find_if(kErrorTable.begin(), kErrorTable.end(),
-                               [&](const ErrorRow& row) { return row.status == status && row.code == code; });
-  return it == kErrorTable.end() ? nullptr : &*it;
-}
-
 KvAnswer malformed(std::string_view what) {
   KvAnswer answer;
   answer.error = fmt::format("malformed answer: {}", what);
@@ -179,8 +173,9 @@ KvAnswer decode_error(int status, const json::object& object) {
   const json::object* error = member == nullptr ? nullptr : member->if_object();
   if (error == nullptr) return malformed(fmt::format("status {} without an error", status));
   const std::string_view code = text_member(*error, "code");
-  const ErrorRow* row = find_row(status, code);
-  if (row == nullptr) return malformed(fmt::format("status {} with code '{}'", status, code));
+  const auto* row = std::ranges::find_if(
+      kErrorTable, [&](const ErrorRow& each) { return each.status == status && each.code == code; });
+  if (row == kErrorTable.end()) return malformed(fmt::format("status {} with code '{}'", status, code));
   const std::string_view outcome = text_member(*error, "outcome");
   if (outcome != "definite" && outcome != "indefinite")
     return malformed(fmt::format("{} without an outcome", code));
@@ -190,19 +185,6 @@ KvAnswer decode_error(int status, const json::object& object) {
   answer.leader = parse_node_name(text_member(*error, "leader"));
   answer.try_elsewhere = row->try_elsewhere;
   return answer;
-}
-
-/// `read`: an answer of status 200.
-template <class Read>
-KvAnswer decode_body(int status, std::string_view body, Read read) {
-  std::array<unsigned char, 2048> space;  // NOLINT: filled by the parser before it is read
-  json::monotonic_resource memory(space.data(), space.size());
-  json::error_code error;
-  const json::value value = json::parse(json::string_view(body.data(), body.size()), error, &memory);
-  if (error) return malformed(fmt::format("status {} and no JSON", status));
-  const json::object* object = value.if_object();
-  if (object == nullptr) return malformed(fmt::format("status {} and no JSON object", status));
-  return status == 200 ? read(*object) : decode_error(status, *object);
 }
 
 }  // namespace
@@ -233,8 +215,14 @@ Bytes encode_transaction(const kv::Command& command, std::optional<Duration> tim
 }
 
 KvAnswer decode_answer(const std::vector<kv::Step>& steps, int status, std::string_view body) {
-  return decode_body(status, body,
-                     [&steps](const json::object& object) { return decode_success(steps, object); });
+  std::array<unsigned char, 2048> space;  // NOLINT: filled by the parser before it is read
+  json::monotonic_resource memory(space.data(), space.size());
+  json::error_code error;
+  const json::value value = json::parse(json::string_view(body.data(), body.size()), error, &memory);
+  if (error) return malformed(fmt::format("status {} and no JSON", status));
+  const json::object* object = value.if_object();
+  if (object == nullptr) return malformed(fmt::format("status {} and no JSON object", status));
+  return status == 200 ? decode_success(steps, *object) : decode_error(status, *object);
 }
 
 }  // namespace ordeal

@@ -3,6 +3,7 @@
 #include "common/op_errors.h"
 #include "controller/clients/kv_vocabulary.h"
 #include "controller/clients/kv_wire.h"
+#include "controller/clients/policy_client.h"
 
 #include <fmt/format.h>
 
@@ -11,16 +12,8 @@
 namespace ordeal {
 namespace {
 
-constexpr Duration kBackOffFirst = milliseconds(10);
-constexpr Duration kBackOffMax = milliseconds(320);
-
-/// Doubles with each try, and is drawn from its upper half, so that clients refused together do not come back
-/// together.
-Duration back_off(std::uint64_t attempts, Rng& rng) {
-  Duration full = kBackOffFirst;
-  for (std::uint64_t i = 1; i < attempts && full < kBackOffMax; ++i) full = full * 2;
-  return Duration(rng.between(full.ns() / 2, full.ns()));
-}
+/// With jitter, so that clients refused together do not come back together.
+constexpr BackoffPolicy kBackOff{milliseconds(10), milliseconds(320), Jitter::kEqual};
 
 }  // namespace
 
@@ -134,7 +127,9 @@ void OrdealKv::try_once(Now now, ClientOutput& output) {
 
 void OrdealKv::try_failed(Now now, Rng& rng, bool try_elsewhere, NodeId next, ClientOutput& output) {
   const bool again = options_.retry && try_elsewhere && may_try_again();
-  const MonotonicTime at = now.monotonic + (again ? back_off(open_->attempts, rng) : Duration());
+  const MonotonicTime at =
+      now.monotonic +
+      (again ? backoff_delay(kBackOff, static_cast<std::uint32_t>(open_->attempts), rng) : Duration());
   if (!again || at >= open_->deadline) {
     give_up(output);
     return;

@@ -1,7 +1,9 @@
 #include "controller/clients/lock/wire.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/op_errors.h"
+#include "controller/clients/kv_vocabulary.h"
 #include "controller/clients/kv_wire.h"
 #include "controller/clients/program_client.h"
 
@@ -18,13 +20,6 @@ constexpr std::array<std::string_view, 8> kVerbNames = {"acquire", "extend", "re
                                                         "read",    "write",  "swap",    "erase"};
 /// Leaves room to count on from whatever a server says.
 constexpr std::int64_t kNumberMax = std::int64_t{1} << 62;
-
-std::optional<Bytes> bytes_in(const Value* value) {
-  if (value == nullptr) return std::nullopt;
-  if (const std::int64_t* number = value->as_int()) return fmt::to_string(*number);
-  if (const std::string* text = value->as_string()) return *text;
-  return std::nullopt;
-}
 
 }  // namespace
 
@@ -67,7 +62,7 @@ Vote read_node_answer(const std::vector<kv::Step>& steps, int status, std::strin
   KvAnswer answer = decode_answer(steps, status, body);
   if (answer.kind == KvAnswerKind::kDone || answer.kind == KvAnswerKind::kNotMatched) {
     return {.kind = answer.kind == KvAnswerKind::kDone ? Vote::Kind::kYes : Vote::Kind::kNo,
-            .value = bytes_in(&answer.found.back().value),
+            .value = to_bytes(answer.found.back().value),
             .version = answer.found.back().version};
   }
   return {.kind = answer.kind == KvAnswerKind::kDefinite ? Vote::Kind::kRefused : Vote::Kind::kUnknown,
@@ -89,9 +84,10 @@ Bytes to_line(const Request& request, NodeId node, Duration timeout) {
 Vote read_program_answer(std::string_view line) {
   const Result<Value> said = parse_json(line);
   if (!said.ok()) return {.error = client_program_error("answered no JSON")};
-  Vote vote{.value = bytes_in(said->find("value")), .error = error_in_answer(*said)};
+  const Value* value = said->find("value");
+  Vote vote{.value = value == nullptr ? std::nullopt : to_bytes(*value), .error = error_in_answer(*said)};
   if (vote.error.empty()) vote.error = "no reason given";
-  const auto type = bytes_in(said->find("type"));
+  const std::string type = detail_text(*said, "type");
   if (type == "ok") vote.kind = Vote::Kind::kYes;
   if (type == "fail") vote.kind = vote.error == "mismatch" ? Vote::Kind::kNo : Vote::Kind::kRefused;
   return vote;
