@@ -1,6 +1,8 @@
 #include "controller/run/holder_link.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
+#include "workloads/workload.h"
 
 #include <utility>
 
@@ -8,14 +10,9 @@ namespace ordeal {
 namespace {
 
 /// Nil when the line has none.
-Value field_of(const Result<Value>& line, std::string_view name) {
-  const Value* found = line.ok() ? line->find(name) : nullptr;
+Value field_of(const Value& line, std::string_view name) {
+  const Value* found = line.find(name);
   return found == nullptr ? Value() : *found;
-}
-
-std::string text_field_of(const Result<Value>& line, std::string_view name) {
-  const Value field = field_of(line, name);
-  return field.as_string() == nullptr ? "" : *field.as_string();
 }
 
 class HolderLink : public Client {
@@ -24,7 +21,7 @@ class HolderLink : public Client {
 
   ClientOutput on(Now now, Rng& rng, const ClientInput& input) override {
     if (const auto* invoke = std::get_if<Invoke>(&input)) return begin(invoke->op, rng);
-    if (const auto* reply = std::get_if<WireReply>(&input)) return hear(parse_json(reply->body), now);
+    if (const auto* reply = std::get_if<WireReply>(&input)) return hear(reply->body, now);
     if (const auto* closed = std::get_if<WireClosed>(&input))
       return give_up(closed->sent || begun_ ? OpType::kInfo : OpType::kFail, closed->reason);
     return ask({});
@@ -47,7 +44,9 @@ class HolderLink : public Client {
     return output;
   }
 
-  ClientOutput hear(const Result<Value>& answer, Now now) {
+  ClientOutput hear(const Bytes& line, Now now) {
+    const Result<Value> parsed = parse_json(line);
+    const Value answer = parsed.ok() ? *parsed : Value();
     ClientOutput output;
     if (const Value stage = field_of(answer, "stage"); stage.as_int() != nullptr) {
       begun_ = true;
@@ -55,12 +54,12 @@ class HolderLink : public Client {
       output.timers.push_back({++last_timer_, now.monotonic});
       return output;
     }
-    const auto type = parse_op_type(text_field_of(answer, "type"));
+    const auto type = parse_op_type(detail_text(answer, "type"));
     if (!type || type == OpType::kInvoke) return give_up(OpType::kInfo, "the holder's answer makes no sense");
     ClientOutcome& outcome = output.outcome.emplace();
     outcome.type = *type;
     outcome.value = field_of(answer, "value");
-    outcome.error = text_field_of(answer, "error");
+    outcome.error = detail_text(answer, "error");
     if (const Value extra = field_of(answer, "extra"); extra.as_map() != nullptr)
       outcome.extra = *extra.as_map();
     return output;
@@ -92,15 +91,12 @@ Result<HolderQuestion> parse_holder_question(std::string_view line) {
   const Result<Value> question = parse_json(line);
   if (!question.ok()) return question.error();
   if (*question == Value(Value::Map())) return HolderQuestion();
-  const Value process = field_of(question, "process");
-  const Value seed = field_of(question, "seed");
+  const Value process = field_of(*question, "process");
+  const Value seed = field_of(*question, "seed");
   if (process.as_int() == nullptr || *process.as_int() < 0 || seed.as_int() == nullptr)
     return invalid_argument("an operation needs a process and a seed");
-  Op op;
-  op.process = ProcessId(*process.as_int());
-  op.f = text_field_of(question, "f");
-  op.key = field_of(question, "key");
-  op.value = field_of(question, "value");
+  Op op = make_op(ProcessId(*process.as_int()), detail_text(*question, "f"), field_of(*question, "key"),
+                  field_of(*question, "value"));
   return HolderQuestion{std::move(op), static_cast<std::uint64_t>(*seed.as_int())};
 }
 

@@ -37,13 +37,7 @@ void RunLoop::State::on(const NodeDeath& death) {
   const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
   const bool is_crash = !death.outside && !is_late;
   if (!death.outside) faults.crashed(death.node);
-  Op op;
-  op.process = kNemesisProcess;
-  op.type = OpType::kInvoke;
-  op.f = is_crash ? "crash" : "killed";
-  op.value = Value::Map{{"node", node_name(death.node)}, {"how", death.how}};
-  op.error = death.words;
-  recorder.append(std::move(op), now.monotonic, *output);
+  record_exit(is_crash ? "crash" : "killed", death);
   std::string what = fmt::format("{} {} with {}", node_name(death.node),
                                  death.outside ? "was killed from outside" : "crashed", death.how);
   had_crash = had_crash || is_crash;
@@ -71,12 +65,15 @@ bool RunLoop::State::may_exit_late(NodeId node) {
                                          : std::min(plan.expect_recovery, seconds(5)));
 }
 
-void RunLoop::State::record_excused_exit(const NodeDeath& death) {
-  if (!examiner.is_in_charge()) return;
-  Op op = make_op(kNemesisProcess, kNodeExited, {},
-                  Value::Map{{"node", node_name(death.node)}, {"how", death.how}});
+void RunLoop::State::record_exit(std::string_view f, const NodeDeath& death) {
+  Op op = make_op(kNemesisProcess, f, {}, Value::Map{{"node", node_name(death.node)}, {"how", death.how}});
   op.error = death.words;
   recorder.append(std::move(op), now.monotonic, *output);
+}
+
+void RunLoop::State::record_excused_exit(const NodeDeath& death) {
+  if (!examiner.is_in_charge()) return;
+  record_exit(kNodeExited, death);
   output->notes.push_back(
       fmt::format("{} exited with {}, which its fault excuses", node_name(death.node), death.how));
 }
@@ -103,10 +100,7 @@ void RunLoop::State::stop_at_damage(const NodeDeath& death) {
   if (!stopped_nodes.insert(death.node).second)
     return output->notes.push_back(
         fmt::format("{} stopped again with {}{}", node_name(death.node), death.how, words));
-  Op op = make_op(kNemesisProcess, kNodeStopped, {},
-                  Value::Map{{"node", node_name(death.node)}, {"how", death.how}});
-  op.error = death.words;
-  recorder.append(std::move(op), now.monotonic, *output);
+  record_exit(kNodeStopped, death);
   output->notes.push_back(fmt::format("{} stopped with {}, as a node with damaged files may{}",
                                       node_name(death.node), death.how, words));
 }

@@ -56,7 +56,6 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       powers(powers_of(plan)),
       rng(seed),
       workload(std::move(the_workload)),
-      start_time(at),
       now{at, WallTime()},
       phase_start(at),
       recorder(at),

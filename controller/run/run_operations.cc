@@ -16,15 +16,6 @@ constexpr Duration kRefusedRest = milliseconds(50);
 /// of a millisecond would take the processor from those that answer, which makes for more hold-ups.
 constexpr Duration kProgramGap = milliseconds(100);
 
-/// What was asked, for somebody else to ask.
-Op question(const Op& invoke) {
-  Op op;
-  op.f = invoke.f;
-  op.key = invoke.key;
-  op.value = invoke.value;
-  return op;
-}
-
 }  // namespace
 
 /// No operation starts while all clients are being cut off, so that a plan can rely on the cut from its `at`
@@ -183,7 +174,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
   }
   // Until the cluster serves somebody, it is asked: that is how the history knows for how long it did not.
   if (early || (final && !tally.recovered() && system_kind(plan).takes_extra_requests))
-    unread.push_back(question(invoke));
+    unread.push_back(make_op({}, invoke.f, invoke.key, invoke.value));
   starved = false;
   if (op.type == OpType::kInfo) clients.renew(slot);
   const bool refused = op.type == OpType::kFail && op.error != "mismatch";

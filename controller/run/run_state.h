@@ -49,6 +49,7 @@ struct RunLoop::State {
 
   void note_stall(Duration length);
   [[nodiscard]] bool may_exit_late(NodeId node);
+  void record_exit(std::string_view f, const NodeDeath& death);
   void record_excused_exit(const NodeDeath& death);
   void record_platform_end(const NodeDeath& death);
 
@@ -107,7 +108,6 @@ struct RunLoop::State {
   const ProtocolPowers powers;  ///< of the protocol; of a system that is not ours no more is known than that
   const Rng rng;
   const std::unique_ptr<Workload> workload;
-  const MonotonicTime start_time;
 
   Now now;                      ///< of this step; never goes back
   RunOutput* output = nullptr;  ///< of this step
