@@ -12,7 +12,10 @@
 #include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"
 #include "controller/store/store.h"
+#include "controller/systems/application/read_application.h"
 #include "controller/systems/catalog.h"
+#include "controller/systems/external/own_parts.h"
+#include "controller/systems/external/system_components.h"
 #include "controller/systems/external/system_folder.h"
 #include "controller/systems/external/system_plan.h"
 #include "os/files.h"
@@ -78,7 +81,7 @@ Status choose_fencing(const PlanOptions& options, Plan& plan) {
 
 /// Each client of a closed loop needs room on some key, and there is no flag for the number of keys.
 void adapt_keys(const PlanOptions& options, const std::string& given, Plan& plan) {
-  if (!options.concurrency || (!given.empty() && plan_says(given, "workload.keys"))) return;
+  if (!options.concurrency || plan_says(given, "workload.keys")) return;
   const std::optional<PlanProblem> problem = find_problem(plan);
   const std::uint32_t per_key = plan.workload.concurrency_per_key;
   if (!problem || problem->path != "load.concurrency" || per_key == 0) return;
@@ -87,17 +90,16 @@ void adapt_keys(const PlanOptions& options, const std::string& given, Plan& plan
 
 /// Expectations that nobody wrote follow the flags: a shorter load owes less.
 void adapt_expectations(const PlanOptions& options, const std::string& given, Plan& plan) {
-  const auto written = [&](std::string_view path) { return !given.empty() && plan_says(given, path); };
   const Plan usual = given.empty() ? default_plan() : Plan();
   // How fast a system of another maker is, nobody here knows.
   const std::uint64_t most =
       system_kind(plan).has_known_speed ? usual.expect_operations : Plan().expect_operations;
-  if (!written("expect.operations")) plan.expect_operations = operations_expected(plan, most);
+  if (!plan_says(given, "expect.operations")) plan.expect_operations = operations_expected(plan, most);
   if (given.empty()) {
     // How many rounds fit depends on the system.
     const bool in_rounds = plan.random_faults && plan.random_faults->in_rounds;
     plan.expect_faults = random_faults_expected(plan, in_rounds ? 1 : usual.expect_faults);
-  } else if (options.nemesis || !written("expect.faults")) {
+  } else if (options.nemesis || !plan_says(given, "expect.faults")) {
     plan.expect_faults = faults_expected(plan);  // Those of the file are not asked for any more.
   }
 }
@@ -196,12 +198,12 @@ Status apply_overrides(const PlanOptions& options, Plan& plan) {
 }
 
 /// An application decides the number of nodes, and gives them names that the plan's faults may use.
-Status name_nodes_of_system(const PlanOptions& options, MadePlan& made) {
+Status name_nodes_of_system(const SystemDescription& system, const PlanOptions& options, MadePlan& made) {
   Plan& plan = made.plan;
   const std::uint32_t asked = plan.nodes;
-  const Result<std::vector<Replica>> replicas = env::assign_components(options.attached, plan);
+  const Result<std::vector<Replica>> replicas = env::assign_components(system, options.attached, plan);
   if (!replicas.ok()) return replicas.error();
-  if (plan.nodes != asked && (options.nodes || (!made.given.empty() && plan_says(made.given, "nodes"))))
+  if (plan.nodes != asked && (options.nodes || plan_says(made.given, "nodes")))
     return invalid_argument(fmt::format("{} is {}, but the application has {} replicas. Remove it",
                                         options.nodes ? "--nodes" : "`nodes` in the plan", asked,
                                         plan.nodes));
@@ -213,9 +215,10 @@ Status name_nodes_of_system(const PlanOptions& options, MadePlan& made) {
 }
 
 /// The plan gets the system's number of nodes where nobody says another.
-Status load_system_of(const PlanOptions& options, MadePlan& made) {
+Status load_system_of(const std::optional<SystemDescription>& described, const PlanOptions& options,
+                      MadePlan& made) {
   Plan& plan = made.plan;
-  if (const auto problem = env::find_undeclared_fault(plan)) {
+  if (const auto problem = described ? env::find_undeclared_fault(*described, plan) : std::nullopt) {
     const std::string place = place_in_plan(options, made, problem->path);
     return invalid_argument(
         fmt::format("{}{}{} {}", place, place.empty() ? "" : ": ", problem->path, problem->message));
@@ -223,7 +226,7 @@ Status load_system_of(const PlanOptions& options, MadePlan& made) {
   auto system = env::load_system_under_test(plan, options.secrets);
   if (!system.ok()) return system.error();
   made.system = *std::move(system);
-  if (!options.nodes && (made.given.empty() || !plan_says(made.given, "nodes")))
+  if (!options.nodes && !plan_says(made.given, "nodes"))
     plan.nodes = made.system->usual_nodes().value_or(plan.nodes);
   return check_plan(plan);
 }
@@ -235,26 +238,25 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   if (!made.ok()) return made;
   Plan& plan = made->plan;
   if (Status status = choose_system(options, made->given, plan); !status.ok()) return status.error();
+  const std::optional<SystemDescription> system = env::peek_at_system(plan);
   const Result<std::string> system_plan =
-      env::apply_system_plan(made->given, options.nodes.value_or(0), plan);
+      system ? env::apply_system_plan(*system, made->given, options.nodes.value_or(0), plan) : std::string();
   if (!system_plan.ok()) return system_plan.error();
-  const auto says = [&](std::string_view path) {
-    return !made->given.empty() && plan_says(made->given, path);
-  };
-  if (!says("nodes")) plan.nodes = env::nodes_of_system(plan).value_or(plan.nodes);
-  if (options.any_workload ||
-      (!says("workload") && (system_plan->empty() || !plan_says(*system_plan, "workload"))))
-    env::choose_supported_workload(plan);
+  const auto says = [&](std::string_view path) { return plan_says(made->given, path); };
+  if (system && !says("nodes")) plan.nodes = system->nodes;
+  if (system && !system->workloads.contains(plan.workload.name) &&
+      (options.any_workload || (!says("workload") && !plan_says(*system_plan, "workload"))))
+    plan.workload.name = system->first_workload;
   if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
-  if (!options.simulated) {
-    if (Status status = name_nodes_of_system(options, *made); !status.ok()) return status.error();
+  if (system && !options.simulated) {
+    if (Status status = name_nodes_of_system(*system, options, *made); !status.ok()) return status.error();
   }
   fit_random_faults(plan, [&](std::string_view path) {
     return says(path) || (options.nemesis && path == "faults.random.kinds");
   });
   const std::string& written = made->given.empty() ? *system_plan : made->given;
   if (plan.random_faults && (made->given.empty() || options.nemesis) &&
-      (written.empty() || !plan_says(written, "faults.random.rounds")))
+      !plan_says(written, "faults.random.rounds"))
     plan.random_faults->in_rounds = can_play_random_rounds(plan);
   adapt_expectations(options, written, plan);
   adapt_keys(options, made->given, plan);
@@ -270,7 +272,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   if (options.simulated && !plan.maelstrom) {
     if (const auto settings = sim::Settings::read(plan); !settings.ok()) return settings.error();
   } else if (system_kind(plan).has_folder || !options.secrets.empty()) {
-    if (Status status = load_system_of(options, *made); !status.ok()) return status.error();
+    if (Status status = load_system_of(system, options, *made); !status.ok()) return status.error();
     adapt_expectations(options, written, plan);  // A rolling fault has a step for each of the system's nodes.
   }
   return made;
@@ -283,7 +285,8 @@ std::string usual_environment(const PlanOptions& options) {
     looked_at.plan_file.clear();
   Result<MadePlan> made = read_given_plan(looked_at);
   if (!made.ok() || !choose_system(looked_at, made->given, made->plan).ok()) return {};
-  return env::environment_of_system(made->plan);
+  const std::optional<SystemDescription> system = env::peek_at_system(made->plan);
+  return system && system->source ? env::environment_of(system->source->kind) : "";
 }
 
 std::string place_in_plan(const PlanOptions& options, const MadePlan& made, const std::string& path) {

@@ -10,6 +10,7 @@
 #include "controller/store/run_json.h"
 #include "controller/store/store.h"
 #include "controller/systems/credentials.h"
+#include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/system_components.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
@@ -296,8 +297,7 @@ class Exporter {
       contents_.missing.push_back(
           fmt::format("The application's other files, in {}", place_of(outside_).string()));
     for (const SystemNeed& need : system_ ? system_->needs : std::vector<SystemNeed>()) {
-      const Words words = words_at(*system_, std::vector<NodeWords>(1), 0,
-                                   {run_.plan.system.options.begin(), run_.plan.system.options.end()});
+      const Words words = env::words_without_node(*system_, run_.plan.system);
       contents_.missing.push_back(
           redactor.clean(fmt::format("{}: {}", fill_in(need.what, words), fill_in(need.install, words))));
     }

@@ -73,15 +73,19 @@ Result<std::shared_ptr<const SystemUnderTest>> load_builtin_system(const Plan& p
   return std::shared_ptr<const SystemUnderTest>(std::make_shared<BuiltinSystem>());
 }
 
+std::vector<Plant> all_plants() {
+  std::vector<Plant> plants;
+  for (const ProtocolRow* row : protocol_rows())
+    plants.insert(plants.end(), row->plants.begin(), row->plants.end());
+  plants.insert(plants.end(), host::storage_plants().begin(), host::storage_plants().end());
+  plants.insert(plants.end(), kv::plants().begin(), kv::plants().end());
+  return plants;
+}
+
 std::string_view plant_text(std::string_view id) {
-  std::vector<std::span<const Plant>> tables{host::storage_plants(), kv::plants()};
-  for (const ProtocolRow* protocol : protocol_rows()) tables.push_back(protocol->plants);
-  for (const std::span<const Plant> table : tables) {
-    for (const Plant& plant : table) {
-      if (plant.id == id) return plant.text;
-    }
-  }
-  return {};
+  const std::vector<Plant> plants = all_plants();
+  const auto found = std::ranges::find(plants, id, &Plant::id);
+  return found == plants.end() ? std::string_view() : found->text;
 }
 
 }  // namespace ordeal::env

@@ -144,9 +144,7 @@ Value::Map fatal_with(const std::string& error) {
 }
 
 Value::Map succeeded() {
-  Value::Map answer;
-  answer["type"] = "ok";
-  return answer;
+  return {{"type", Value("ok")}};
 }
 
 /// An error status does so only if the user expects it apart from the range that starts at 200.

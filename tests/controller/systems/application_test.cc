@@ -3,6 +3,7 @@
 #include "controller/plan/components.h"
 #include "controller/systems/application/compose_file.h"
 #include "controller/systems/application/kubernetes_objects.h"
+#include "controller/systems/external/system_components.h"
 #include "controller/systems/external/system_plan.h"
 #include "tests/support/program.h"
 
@@ -40,16 +41,17 @@ TEST(AttachedApplication, LosesRepliesOnlyInAPlanOfTheUsersOwn) {
   static_cast<void>(folder.write("system.yaml", "version: 1\nname: shop\nentry: web\n"));
   Plan plan;
   plan.system.folder = folder.path();
-  ASSERT_NE(apply_system_plan("", 1, plan).value(), "");
+  const SystemDescription system = peek_at_system(plan).value();
+  ASSERT_NE(apply_system_plan(system, "", 1, plan).value(), "");
   std::vector<std::string>& kinds = plan.random_faults.value().kinds;
   std::vector<std::string> harmless = kinds;
   ASSERT_EQ(std::erase(harmless, "request"), 1U);
   const std::vector<Replica> attached = {{"web", "web-1"}};
-  ASSERT_TRUE(assign_components(attached, plan).ok());
+  ASSERT_TRUE(assign_components(system, attached, plan).ok());
   EXPECT_EQ(kinds, harmless);
 
   kinds = {"kill", "request"};
-  ASSERT_TRUE(assign_components(attached, plan).ok());
+  ASSERT_TRUE(assign_components(system, attached, plan).ok());
   EXPECT_THAT(kinds, ElementsAre("kill", "request"));
 }
 
