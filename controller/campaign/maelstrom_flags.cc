@@ -1,6 +1,7 @@
 #include "controller/campaign/maelstrom_flags.h"
 
 #include "common/quantity.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/maelstrom_rules.h"
@@ -22,14 +23,7 @@ namespace {
 using Values = std::map<std::string, std::string>;
 
 std::vector<std::string> split_words(std::string_view text) {
-  constexpr std::string_view kSeparators = ", \t\r\n";
-  std::vector<std::string> words;
-  for (std::size_t at = text.find_first_not_of(kSeparators); at != std::string_view::npos;) {
-    const std::size_t end = text.find_first_of(kSeparators, at);
-    words.emplace_back(text.substr(at, end - at));
-    at = text.find_first_not_of(kSeparators, end);
-  }
-  return words;
+  return split_at<std::string>(text, ", \t\r\n");
 }
 
 /// Removes the flag, so that those that remain are the keys of the plan's section.

@@ -1,5 +1,6 @@
 #include "controller/campaign/private_run.h"
 
+#include "common/text_parts.h"
 #include "controller/env/container/caretaker.h"
 
 #include <fmt/format.h>
@@ -25,12 +26,7 @@ void close_after_kill(const env::SystemUnderTest& system, const std::filesystem:
 }  // namespace
 
 std::string masked(const std::string& message, const env::Secrets& secrets) {
-  std::string text = secrets.mask(message);
-  const std::string work = fmt::format("/{}/", env::kWorkFolder);
-  for (std::size_t at = text.find(work + "nodes/"); at != std::string::npos;
-       at = text.find(work + "nodes/", at))
-    text.replace(at, work.size(), "/");
-  return text;
+  return replace_all(secrets.mask(message), fmt::format("/{}/nodes/", env::kWorkFolder), "/nodes/");
 }
 
 std::vector<Op> HistoryMasks::mask(std::span<const Op> events, const env::Secrets& secrets) {

@@ -5,12 +5,12 @@
 #include "controller/sim/simulation.h"
 #include "controller/store/run_info.h"
 #include "controller/verdict/rules.h"
+#include "os/clocks.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <ctime>
 #include <latch>
 #include <mutex>
@@ -22,7 +22,6 @@
 namespace ordeal::campaign {
 namespace {
 
-using Clock = std::chrono::steady_clock;
 /// One seed in so many runs twice: a run that depends on anything but its plan and seed proves nothing.
 constexpr std::uint64_t kRepeatEvery = 50;
 
@@ -32,13 +31,7 @@ bool is_repeated(const sim::SimResult& result) {
 
 class Hunt {
  public:
-  Hunt(const HuntOptions& options, SeedRange seeds)
-      : options_(options),
-        seeds_(seeds),
-        budget_(options.budget_seconds),
-        next_(0),
-        begin_(Clock::now()),
-        cpu_begin_(processor_seconds()) {}
+  Hunt(const HuntOptions& options, SeedRange seeds) : options_(options), seeds_(seeds) {}
 
   HuntResult run() {
     std::uint64_t jobs = options_.jobs;
@@ -55,8 +48,7 @@ class Hunt {
     work();
     for (std::thread& worker : workers) worker.join();
     result_.seconds = spent();
-    std::sort(result_.traces.begin(), result_.traces.end(),
-              [](const SeedTrace& a, const SeedTrace& b) { return a.seed < b.seed; });
+    std::ranges::sort(result_.traces, {}, &SeedTrace::seed);
     return std::move(result_);
   }
 
@@ -78,10 +70,6 @@ class Hunt {
     }
   }
 
-  [[nodiscard]] double elapsed() const {
-    return std::chrono::duration<double>(Clock::now() - begin_).count();
-  }
-
   static double processor_seconds() {
     timespec time{};
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
@@ -89,7 +77,8 @@ class Hunt {
   }
   /// Campaigns say how much work a bug takes to be found, whatever else the machine does.
   [[nodiscard]] double spent() const {
-    return options_.processor_time ? processor_seconds() - cpu_begin_ : elapsed();
+    return options_.processor_time ? processor_seconds() - cpu_begin_
+                                   : (os::monotonic_now() - begin_).seconds();
   }
 
   [[nodiscard]] Result<sim::SimResult> simulate(std::uint64_t seed) const {
@@ -106,7 +95,7 @@ class Hunt {
   void work() {
     const SeedRunner runner = options_.make_runner ? options_.make_runner() : nullptr;
     while (!stop_ && !interrupted()) {
-      if (budget_ > 0 && spent() > budget_) return;
+      if (options_.budget_seconds > 0 && spent() > options_.budget_seconds) return;
       const std::uint64_t number = next_++;
       const std::uint64_t offset = options_.offset_of ? options_.offset_of(number) : number;
       if (offset > seeds_.last - seeds_.first) return;
@@ -139,12 +128,11 @@ class Hunt {
 
   const HuntOptions& options_;
   const SeedRange seeds_;
-  const double budget_;  ///< seconds; 0: no limit
   std::latch all_there_ = std::latch(1);
-  std::atomic<std::uint64_t> next_;
+  std::atomic<std::uint64_t> next_ = 0;
   std::atomic<bool> stop_ = false;
-  const Clock::time_point begin_;
-  const double cpu_begin_;
+  const MonotonicTime begin_ = os::monotonic_now();
+  const double cpu_begin_ = processor_seconds();
   std::mutex mutex_;
   HuntResult result_;  // guarded by mutex_
 };
