@@ -1,8 +1,8 @@
 # The commands as a library, so that tests reach them; the program is main.cc.
 ordeal_library(cli
   HEADERS brief_text.h check_command.h command_line.h commands.h completion.h confirmation.h experiment_command.h help.h
-          kubernetes.h learn_command.h merge_command.h numbers.h parallel_options.h progress_line.h results.h rounds_text.h run_command.h
-          run_printer.h shard_printer.h sim_command.h sim_program.h sim_search.h sim_seed.h small_commands.h ssh_options.h terminal.h
+          kubernetes.h learn_command.h list_command.h merge_command.h numbers.h parallel_options.h progress_line.h results.h rounds_text.h
+          run_printer.h shard_printer.h sim_command.h sim_program.h sim_search.h sim_seed.h ssh_options.h terminal.h
   SOURCES brief_text.cc check_command.cc claims_command.cc command_line.cc completion.cc completion_values.cc confirmation.cc
           convert_command.cc experiment_command.cc help.cc help_tables.cc kubernetes.cc learn_command.cc learn_student.cc
           list_command.cc maelstrom_command.cc merge_command.cc numbers.cc parallel_options.cc plan_options.cc progress_line.cc

@@ -10,6 +10,7 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/brief_text.h"
+#include "controller/cli/commands.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/rounds_text.h"
@@ -247,43 +248,47 @@ void add_history_path(CLI::App& command, std::string& path) {
       ->required();
 }
 
-void add_check_options(CLI::App& command, CheckCommandOptions& options) {
-  add_history_path(command, options.path);
-  command.add_option("more", options.more_paths, "Also check these histories, each by itself.");
-  add_value(command, "--model", "MODEL", options.model,
+void add_check_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand("check", "Check a recorded history against a consistency model.");
+  const auto options = std::make_shared<CheckCommandOptions>();
+  add_history_path(command, options->path);
+  command.add_option("more", options->more_paths, "Also check these histories, each by itself.");
+  add_value(command, "--model", "MODEL", options->model,
             "Check against this model. See `ordeal list models`. Default: the model of the stored run, "
             "causal-convergence for formats without times, and otherwise register. Transactions need this "
             "flag.");
   add_text(
-      command, "--model-program", "COMMAND", options.model_program,
+      command, "--model-program", "COMMAND", options->model_program,
       "Check linearizability against your own model, which this command runs. See docs/formats/model.md.")
       ->excludes("--model");
-  add_text(command, "--system", "FOLDER", options.system,
+  add_text(command, "--system", "FOLDER", options->system,
            "Run the checker program and the model program of the system in this folder on a stored run. "
            "Without this flag, "
            "neither runs.")
       ->transform(found_by(campaign::find_system));
-  add_value(command, "--format", "FORMAT", options.format,
+  add_value(command, "--format", "FORMAT", options->format,
             "Read this format. See `ordeal list formats`. Default: detected from the content.");
-  command.add_option("--seconds", options.seconds, "Give up after this time. 0 means no limit. Default: 60.")
+  command
+      .add_option("--seconds", options->seconds, "Give up after this time. 0 means no limit. Default: 60.")
       ->transform(seconds_from(0));
   command
-      .add_option("--memory", options.memory_mb,
+      .add_option("--memory", options->memory_mb,
                   "Give up at N MiB of memory. Default: a quarter of the RAM, from 256 to 4096.")
       ->transform(mebibytes())
       ->check(whole_number(1, 1 << 20));
-  add_number(command, "--steps", {0}, options.steps,
+  add_number(command, "--steps", {0}, options->steps,
              "Give up after N search states for one key. Default: 0, which means no limit.");
-  add_text(command, "--certificate", "FILE", options.certificate,
+  add_text(command, "--certificate", "FILE", options->certificate,
            "Write a proof of the verdict to FILE, which ordeal-verify can check. This doubles the checking "
            "time. It is available for linearizable models, repeatable-read, and snapshot-isolation and "
            "stronger levels.");
-  add_text(command, "--minimise,--minimize", "FILE", options.minimise,
+  add_text(command, "--minimise,--minimize", "FILE", options->minimise,
            "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
            "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-* or "
            "maelstrom-*.");
-  add_text(command, "--report", "FILE", options.report, "Write an HTML report to FILE.");
+  add_text(command, "--report", "FILE", options->report, "Write an HTML report to FILE.");
   add_verbose_flag(command);
+  command.callback([options, &chosen] { chosen = [options] { return check_command(*options); }; });
 }
 
 int check_command(const CheckCommandOptions& options) {

@@ -33,7 +33,6 @@ struct CheckCommandOptions {
 [[nodiscard]] std::string history_path(const std::string& path, const std::string& format);
 
 void add_history_path(CLI::App& command, std::string& path);
-void add_check_options(CLI::App& command, CheckCommandOptions& options);
 /// Prints the verdict. Returns the exit code.
 [[nodiscard]] int check_command(const CheckCommandOptions& options);
 
@@ -45,7 +44,6 @@ struct ConvertCommandOptions {
   std::uint64_t memory_mb = 4096;
 };
 
-void add_convert_options(CLI::App& command, ConvertCommandOptions& options);
 /// Writes the file, or says what the format cannot express. Returns the exit code.
 [[nodiscard]] int convert_command(const ConvertCommandOptions& options);
 

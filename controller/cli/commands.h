@@ -1,5 +1,6 @@
 #pragma once
-// The commands whose options no other file needs. The one that is parsed leaves its work in `chosen`.
+// The commands of `ordeal`, each of which keeps its own options. The one that is parsed leaves its work in
+// `chosen`.
 
 #include <CLI/CLI.hpp>
 
@@ -13,12 +14,20 @@ namespace ordeal::cli {
 /// link, gets that word put first. `maelstrom serve` becomes `serve`.
 [[nodiscard]] std::vector<std::string> words_after_program(const std::vector<std::string>& argv);
 
+void add_run_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
+void add_sim_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_shrink_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_replay_command(CLI::App& app, std::function<int()>& chosen);
 void add_export_command(CLI::App& app, std::function<int()>& chosen);
 void add_serve_command(CLI::App& app, std::function<int()>& chosen);
 void add_player_command(CLI::App& app, std::function<int()>& chosen);
+void add_check_command(CLI::App& app, std::function<int()>& chosen);
+void add_convert_command(CLI::App& app, std::function<int()>& chosen);
+void add_init_command(CLI::App& app, std::function<int()>& chosen);
+void add_list_command(CLI::App& app, std::function<int()>& chosen);
+void add_doctor_command(CLI::App& app, std::function<int()>& chosen);
+void add_image_command(CLI::App& app, std::function<int()>& chosen);
 /// `ordeal maelstrom test`: Maelstrom's command line (docs/guides/maelstrom.md).
 void add_maelstrom_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 

@@ -3,6 +3,7 @@
 #include "checkers/formats/output_formats.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/cli/check_command.h"
+#include "controller/cli/commands.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/results/output_file.h"
@@ -58,19 +59,23 @@ Status convert(const ConvertCommandOptions& options) {
 
 }  // namespace
 
-void add_convert_options(CLI::App& command, ConvertCommandOptions& options) {
-  add_history_path(command, options.path);
-  add_value(command, "--format", "FORMAT", options.format,
+void add_convert_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand("convert", "Convert a history to another tool's format.");
+  const auto options = std::make_shared<ConvertCommandOptions>();
+  add_history_path(command, options->path);
+  add_value(command, "--format", "FORMAT", options->format,
             "Read this format. See `ordeal list formats`. Default: detected from the content.");
-  add_value(command, "--to", "FORMAT", options.to,
+  add_value(command, "--to", "FORMAT", options->to,
             "Write this format. See `ordeal list output-formats`. Required.")
       ->required();
-  add_text(command, "--output", "FILE", options.output,
+  add_text(command, "--output", "FILE", options->output,
            "Write this file, replacing it if it exists. It cannot be the input. For cobra, name a new "
            "folder. Required.")
       ->required();
-  add_number(command, "--memory", {1, 1 << 20}, options.memory_mb,
+  add_number(command, "--memory", {1, 1 << 20}, options->memory_mb,
              "Give up if the input is larger than N MiB. Default: 4096.");
+  command.footer("Exit codes: 0 converted, 254 bad arguments or input, 255 internal error.");
+  command.callback([options, &chosen] { chosen = [options] { return convert_command(*options); }; });
 }
 
 int convert_command(const ConvertCommandOptions& options) {

@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
+#include "controller/cli/commands.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/env/k8s/image.h"
@@ -17,6 +18,27 @@
 #include <fmt/format.h>
 
 namespace ordeal::cli {
+namespace {
+
+struct ImageCommandOptions {
+  std::string tag = "ordeal:local";
+  std::string output = "ordeal-image.tar";
+  std::vector<std::string> with;
+  std::string user;
+  std::string copy_to;
+};
+
+int image_command(const ImageCommandOptions& options) {
+  if (!options.copy_to.empty())
+    return exit_with("image", env::k8s::copy_programs(options.copy_to), Stage::kNoRun);
+  const auto bytes =
+      env::k8s::write_image(options.tag, {os::program_folder(), options.with, options.user}, options.output);
+  if (!bytes.ok()) return exit_with("image", bytes.error(), Stage::kNoRun);
+  fmt::print(stderr, "wrote the image {} to {} ({} MB)\n", options.tag, options.output, *bytes / 1'000'000);
+  return kExitValid;
+}
+
+}  // namespace
 
 std::vector<CLI::Option*> add_namespace_options(CLI::App& command, env::k8s::Settings& settings) {
   std::vector<CLI::Option*> added = {
@@ -91,30 +113,24 @@ int clean_namespace_command(const env::k8s::Settings& settings) {
   return kExitValid;
 }
 
-void add_image_options(CLI::App& command, ImageCommandOptions& options) {
-  add_value(command, "--tag", "TAG", options.tag, "Name the image. Default: ordeal:local.");
-  add_text(command, "--output", "FILE", options.output,
+void add_image_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand(
+      "image", "Pack Ordeal's programs into a container image for Kubernetes. It does not need Docker.");
+  const auto options = std::make_shared<ImageCommandOptions>();
+  add_value(command, "--tag", "TAG", options->tag, "Name the image. Default: ordeal:local.");
+  add_text(command, "--output", "FILE", options->output,
            "Write the image to this file. Default: ordeal-image.tar.");
-  add_value(command, "--with", "PROGRAM", options.with,
+  add_value(command, "--with", "PROGRAM", options->with,
             "Also pack this program and its libraries, such as etcd. May be repeated.");
-  add_value(command, "--user", "USER", options.user,
+  add_value(command, "--user", "USER", options->user,
             "Add this user of your machine to the image, if a packed program needs it.");
-  add_value(command, "--copy-to", "FOLDER", options.copy_to,
+  add_value(command, "--copy-to", "FOLDER", options->copy_to,
             "Copy the programs to this folder instead of packing them, as an init container does.")
       ->check(CLI::ExistingDirectory);
   command.footer(
       "Load the image into the cluster with `docker load` and `docker push`,\n"
       "`skopeo copy docker-archive:FILE ...` or `kind load image-archive FILE`.");
-}
-
-int image_command(const ImageCommandOptions& options) {
-  if (!options.copy_to.empty())
-    return exit_with("image", env::k8s::copy_programs(options.copy_to), Stage::kNoRun);
-  const auto bytes =
-      env::k8s::write_image(options.tag, {os::program_folder(), options.with, options.user}, options.output);
-  if (!bytes.ok()) return exit_with("image", bytes.error(), Stage::kNoRun);
-  fmt::print(stderr, "wrote the image {} to {} ({} MB)\n", options.tag, options.output, *bytes / 1'000'000);
-  return kExitValid;
+  command.callback([options, &chosen] { chosen = [options] { return image_command(*options); }; });
 }
 
 std::vector<CLI::Option*> add_pod_options(CLI::App& command, env::k8s::PodSettings& settings) {

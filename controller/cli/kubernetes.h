@@ -23,16 +23,6 @@ void add_kubernetes_options(CLI::App& command, env::PlaceSettings& all);
 /// any.
 [[nodiscard]] int clean_namespace_command(const env::k8s::Settings& settings);
 
-struct ImageCommandOptions {
-  std::string tag = "ordeal:local";
-  std::string output = "ordeal-image.tar";
-  std::vector<std::string> with;
-  std::string user;
-  std::string copy_to;
-};
-void add_image_options(CLI::App& command, ImageCommandOptions& options);
-[[nodiscard]] int image_command(const ImageCommandOptions& options);
-
 /// --requests, --limits, --toleration, --node-selector, --pull-secret, --pod-label and --pod-annotation.
 /// add_kubernetes_options calls this.
 std::vector<CLI::Option*> add_pod_options(CLI::App& command, env::k8s::PodSettings& settings);

@@ -1,15 +1,17 @@
-#include "controller/cli/small_commands.h"
+#include "controller/cli/list_command.h"
 
 #include "checkers/driver/models.h"
 #include "checkers/formats/formats.h"
 #include "checkers/formats/output_formats.h"
 #include "common/check.h"
 #include "common/node_event.h"
+#include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
+#include "controller/cli/commands.h"
+#include "controller/cli/numbers.h"
+#include "controller/systems/builtin/builtin_system.h"
 #include "nemesis/faults/catalog.h"
 #include "nemesis/faults/traits.h"
-#include "node/host/duties/storage_plants.h"
-#include "node/kv/plants.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
 
@@ -31,7 +33,7 @@ std::string table(const std::vector<Info>& infos) {
 std::string bugs() {
   std::string text =
       "Planted bugs are off by default. Switch one on with --plant ID, or with `plants` in a plan.\n\n";
-  for (const Plant& plant : all_plants()) {
+  for (const Plant& plant : env::all_plants()) {
     text += fmt::format("{:<4} {}: {}\n", plant.id, plant.protocol, plant.text);
     text += fmt::format("       trigger:   {}\n       caught by: {}\n       origin:    {}\n", plant.needs,
                         plant.caught_by, plant.origin);
@@ -139,6 +141,12 @@ const std::map<std::string, ListTopic>& topic_table() {
   return all;
 }
 
+std::string topics_text() {
+  std::string text = "Run `ordeal list TOPIC` with one of these topics.\n\n";
+  for (const auto& [name, topic] : topic_table()) text += fmt::format("{:<18} {}\n", name, topic.text);
+  return text;
+}
+
 }  // namespace
 
 std::vector<std::string> list_topics() {
@@ -147,25 +155,24 @@ std::vector<std::string> list_topics() {
   return topics;
 }
 
-std::string topics_text() {
-  std::string text = "Run `ordeal list TOPIC` with one of these topics.\n\n";
-  for (const auto& [name, topic] : topic_table()) text += fmt::format("{:<18} {}\n", name, topic.text);
-  return text;
-}
-
 std::string list_text(const std::string& topic) {
   const auto it = topic_table().find(topic);
   ORDEAL_CHECK(it != topic_table().end());
   return campaign::with_manual_paths(it->second.print());
 }
 
-std::vector<Plant> all_plants() {
-  std::vector<Plant> plants;
-  for (const ProtocolRow* row : protocol_rows())
-    plants.insert(plants.end(), row->plants.begin(), row->plants.end());
-  plants.insert(plants.end(), host::storage_plants().begin(), host::storage_plants().end());
-  plants.insert(plants.end(), kv::plants().begin(), kv::plants().end());
-  return plants;
+void add_list_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand("list", "List the available faults, models, workloads and more.");
+  const auto topic = std::make_shared<std::string>();
+  command.add_option("topic", *topic, "List the entries of this topic. Default: list the topics.")
+      ->check(one_of(list_topics()));
+  command.footer(fmt::format("Topics: {}", fmt::join(list_topics(), ", ")));
+  command.callback([topic, &chosen] {
+    chosen = [topic] {
+      fmt::print("{}", topic->empty() ? topics_text() : list_text(*topic));
+      return kExitValid;
+    };
+  });
 }
 
 }  // namespace ordeal::cli

@@ -1,14 +1,18 @@
-#include "controller/cli/run_command.h"
+// `ordeal run`: a plan on a cluster of real processes, from the flags to the report.
 
 #include "common/user_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/stored_run.h"
+#include "controller/cli/command_line.h"
+#include "controller/cli/commands.h"
 #include "controller/cli/confirmation.h"
 #include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
+#include "controller/cli/parallel_options.h"
 #include "controller/cli/results.h"
 #include "controller/cli/run_printer.h"
+#include "controller/cli/shard_printer.h"
 #include "controller/cli/sim_search.h"
 #include "controller/cli/ssh_options.h"
 #include "controller/cli/terminal.h"
@@ -32,6 +36,24 @@ namespace ordeal::cli {
 namespace {
 
 constexpr std::uint64_t kRunsMax = 10'000;
+
+struct RunCommandOptions {
+  PlanOptions plan;
+  std::string environment;  ///< empty: that of the system's application, or else the default
+  std::string attach;       ///< a cluster that runs already; empty: one is started
+  bool dry_run = false;     ///< say what would be done, and start nothing
+  bool yes = false;         ///< use the user's nodes or machines without asking
+  bool records_replies = false;
+  env::PlaceSettings places;
+  std::string store = "store";
+  std::uint32_t test_count = 1;
+  std::optional<std::string> seeds;  ///< in place of the plan's seed and `test_count`, until one is invalid
+  std::optional<Shard> shard;        ///< of those runs; none: all
+  ParallelOptions parallel;
+  double check_seconds = 120;
+  MetricsOptions metrics;
+  std::vector<std::string> argv;  ///< as typed, for run.json
+};
 
 /// Where a run is to take place.
 struct Where {
@@ -264,8 +286,6 @@ Status take_seeds(RunCommandOptions& options) {
   return {};
 }
 
-}  // namespace
-
 void add_run_options(CLI::App& command, RunCommandOptions& options) {
   add_plan_options(command, options.plan);
   std::vector<std::string> names;
@@ -329,8 +349,8 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
                  command.get_footer());
 }
 
-int run_command(const RunCommandOptions& given) {
-  RunCommandOptions options = given;
+/// Returns the exit code that outranks those of the other runs.
+int run_command(RunCommandOptions options) {
   if (Status taken = take_seeds(options); !taken.ok()) return refuse_run(taken.error());
   if (Status fit = check_parallel_flags(options.parallel); !fit.ok()) return refuse_run(fit.error());
   const Result<Where> where = find_where(options);
@@ -380,6 +400,23 @@ int run_command(const RunCommandOptions& given) {
   const int code = run_here(std::move(run), options, metrics);
   finish_metrics(metrics);
   return code;
+}
+
+}  // namespace
+
+void add_run_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen) {
+  CLI::App& command =
+      *app.add_subcommand("run",
+                          "Run a test on real processes. The default plan tests five built-in "
+                          "nodes for 60 seconds, with partitions, kills and pauses.");
+  const auto options = std::make_shared<RunCommandOptions>();
+  options->argv = argv;
+  add_run_options(command, *options);
+  add_plan_word(command);
+  command.callback([options, &command, &chosen] {
+    take_plan_word(command, options->plan);
+    chosen = [options] { return run_command(*options); };
+  });
 }
 
 }  // namespace ordeal::cli

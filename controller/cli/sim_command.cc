@@ -4,6 +4,7 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/sim_run.h"
 #include "controller/cli/brief_text.h"
+#include "controller/cli/commands.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
 #include "controller/cli/sim_program.h"
@@ -213,6 +214,20 @@ int sim_command(const SimCommandOptions& options) {
   if (!seeds.ok()) return refuse(seeds.error());
   if (options.parallel.pods > 0) return sim_in_pods(options, *made, *seeds);
   return (options.shard ? run_sim_shard : run_search)(options, made->plan, *seeds);
+}
+
+void add_sim_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand("sim",
+                                          "Run a test in the deterministic simulator, for one seed or a "
+                                          "range. Without --plan, each seed generates a random plan.");
+  const auto options = std::make_shared<SimCommandOptions>();
+  options->argv = argv;
+  add_sim_options(command, *options);
+  add_plan_word(command);
+  command.callback([options, &command, &chosen] {
+    take_plan_word(command, options->plan);
+    chosen = [options] { return sim_command(*options); };
+  });
 }
 
 }  // namespace ordeal::cli

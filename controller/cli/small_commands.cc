@@ -1,4 +1,4 @@
-#include "controller/cli/small_commands.h"
+// The commands that test nothing: `ordeal doctor`, `ordeal init` and `ordeal player`.
 
 #include "common/byte_text.h"
 #include "common/user_text.h"
@@ -6,8 +6,10 @@
 #include "controller/campaign/new_system.h"
 #include "controller/campaign/play_run.h"
 #include "controller/cli/commands.h"
+#include "controller/cli/kubernetes.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/results.h"
+#include "controller/cli/ssh_options.h"
 #include "controller/env/doctor.h"
 #include "controller/env/places.h"
 #include "controller/report/encode.h"
@@ -69,8 +71,7 @@ int init_application(const std::string& folder, const std::string& from) {
   return kExitValid;
 }
 
-}  // namespace
-
+/// 0 when everything that `ordeal run` needs is there, else 2.
 int doctor_command(const std::string& store) {
   int code = kExitValid;
   std::vector<env::DoctorCheck> checks =
@@ -91,6 +92,7 @@ int doctor_command(const std::string& store) {
   return code;
 }
 
+/// Removes what killed runs have left outside of the store, and says what. 0, or 255 when something stays.
 int clean_command() {
   int code = kExitValid;
   for (const env::Place& place : env::places()) {
@@ -120,6 +122,59 @@ int init_command(const std::string& folder, const std::string& from) {
       "    ordeal run --system {0} --time-limit 20 --workload seats --nemesis kill,read-only\n",
       report::shell_word(terminal_text(folder, PATH_MAX)));
   return kExitValid;
+}
+
+struct DoctorOptions {
+  std::string store = "store";
+  bool clean = false;
+  env::k8s::Settings cluster;
+  env::PlaceSettings hosts;
+};
+
+}  // namespace
+
+void add_doctor_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand("doctor",
+                                          "Check this machine, and say what to install. It looks for "
+                                          "Docker's socket and a kubeconfig, but connects to neither.");
+  const auto options = std::make_shared<DoctorOptions>();
+  add_text(command, "--store", "FOLDER", options->store,
+           "Measure the disk that holds this folder. Default: store.");
+  CLI::Option* cleans =
+      command.add_flag("--clean", options->clean,
+                       "Skip the checks, and remove whatever killed runs left behind. "
+                       "To clean up on Kubernetes, add --namespace. To clean up over SSH, add --hosts.");
+  const std::vector<CLI::Option*> of_ssh = add_ssh_options(command, options->hosts);
+  for (CLI::Option* option : of_ssh) option->needs(cleans);
+  for (CLI::Option* option : add_namespace_options(command, options->cluster)) {
+    option->needs(cleans);
+    for (CLI::Option* other : of_ssh) option->excludes(other);
+  }
+  command.footer(
+      "The Kubernetes and SSH flags need --clean.\n"
+      "Exit codes: 0 ready or cleaned up, 2 something is missing, 254 bad arguments, 255 cleanup failed.");
+  command.callback([options, &chosen] {
+    chosen = [options] {
+      if (has_ssh_options(options->hosts)) return clean_hosts_command(options->hosts);
+      if (options->cluster != env::k8s::Settings()) return clean_namespace_command(options->cluster);
+      return options->clean ? clean_command() : doctor_command(options->store);
+    };
+  });
+}
+
+void add_init_command(CLI::App& app, std::function<int()>& chosen) {
+  CLI::App& command =
+      *app.add_subcommand("init", "Create a system: one for your application, or a small working template.");
+  const auto folder = std::make_shared<std::string>();
+  const auto from = std::make_shared<std::string>();
+  command.add_option("FOLDER", *folder, "Create the system in this folder, which must be new or empty.")
+      ->required()
+      ->check(not_empty());
+  add_text(command, "--from", "PATH", *from,
+           "Test the application that this compose file, Helm chart or folder of manifests describes.");
+  command.footer("Exit codes: 0 created, 254 bad arguments or an unusable folder, 255 internal error.");
+  command.callback(
+      [folder, from, &chosen] { chosen = [folder, from] { return init_command(*folder, *from); }; });
 }
 
 void add_player_command(CLI::App& app, std::function<int()>& chosen) {

@@ -1,7 +1,7 @@
 // The table of fault traits agrees with the policies, the agents' requests, `ordeal list faults`, --dry-run,
 // the simulator and random faults.
 
-#include "controller/cli/small_commands.h"
+#include "controller/cli/list_command.h"
 #include "controller/env/fault_support.h"
 #include "controller/env/wire/agent_wire.h"
 #include "controller/sim/search/swarm.h"
