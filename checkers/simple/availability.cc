@@ -4,7 +4,7 @@
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/downtimes.h"
 #include "checkers/simple/fault_times.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/outages.h"
 #include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
@@ -73,17 +73,18 @@ OkGap begin_at(AskingTime now) {
 
 class AvailabilityRun {
  public:
-  AvailabilityRun(const HistoryTable& history, const AvailabilityLimits& limits)
+  AvailabilityRun(const HistoryTable& history, const AvailabilityLimits& limits, FindingBuilder& builder)
       : history_(history),
         limits_(limits),
         operations_(history.operations()),
-        waits_(downtimes_of(history)) {}
+        waits_(downtimes_of(history)),
+        builder_(builder) {}
 
-  Finding finish() && {
+  std::string judge() && {
     if (operations_.empty()) {
       if (limits_.recovery_seconds) note_crashes();
       if (!limits_.nothing_is_valid) builder_.give_up(kNobodyAsked);
-      return std::move(builder_).finish(kNobodyAsked);
+      return kNobodyAsked;
     }
     for (const OperationRow& operation : operations_) {
       if (!is_marked_examiner(history_, operation.invoke)) load_.push_back(operation);
@@ -100,10 +101,9 @@ class AvailabilityRun {
     judge_fraction();
     judge_gap();
     judge_recovery();
-    if (!history_.has_times()) return std::move(builder_).finish(ok_text());
-    return std::move(builder_).finish(fmt::format("{}; the longest gap between successes was {:.3f} s{}{}",
-                                                  ok_text(), gap_.length.seconds(), waits_text(),
-                                                  silent_nodes_));
+    if (!history_.has_times()) return ok_text();
+    return fmt::format("{}; the longest gap between successes was {:.3f} s{}{}", ok_text(),
+                       gap_.length.seconds(), waits_text(), silent_nodes_);
   }
 
  private:
@@ -134,12 +134,7 @@ class AvailabilityRun {
 
   // Event by event: every event of a client is time that it had, every ok ends what was without one.
   void replay() {
-    std::vector<std::pair<std::uint32_t, const OperationRow*>> events;
-    for (const OperationRow& operation : operations_) {
-      events.emplace_back(operation.invoke, &operation);
-      if (operation.completed()) events.emplace_back(operation.complete, &operation);
-    }
-    std::sort(events.begin(), events.end());
+    const auto events = events_in_order(operations_);
     find_heal();
     const AskingTime begin{history_.time(events.front().first), Duration()};
     end_ = history_.time(events.back().first);
@@ -206,13 +201,7 @@ class AvailabilityRun {
   }
 
   [[nodiscard]] WitnessStep step(const OperationRow& operation, std::string_view what) const {
-    return step_of(operation, fmt::format("{} {} {}", who_and_when(history_, operation),
-                                          history_.f_text(operation.invoke), what));
-  }
-  void accuse(std::string_view name, std::vector<WitnessStep> steps, const std::string& why) {
-    Witness witness;
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
+    return step_by(history_, operation, fmt::format("{} {}", history_.f_text(operation.invoke), what));
   }
 
   void judge_fraction() {
@@ -223,7 +212,7 @@ class AvailabilityRun {
     for (const OperationRow& operation : not_ok_)
       steps.push_back(step(
           operation, outcome_of(history_, operation) == OpType::kFail ? "failed" : "had an unknown outcome"));
-    accuse("too-few-ok", std::move(steps),
+    accuse(builder_, "too-few-ok", std::move(steps),
            fmt::format("{} of {} operations were ok, a fraction of {:.6f}; the required fraction is {}",
                        all_.ok, all_.all(), all_.ok_fraction(), *limits_.ok_fraction));
   }
@@ -235,7 +224,7 @@ class AvailabilityRun {
     std::vector<WitnessStep> steps;
     if (gap_.before) steps.push_back(step(*gap_.before, "was the last success before the gap"));
     if (gap_.after) steps.push_back(step(*gap_.after, "was the first success after the gap"));
-    accuse("gap-too-long", std::move(steps),
+    accuse(builder_, "gap-too-long", std::move(steps),
            fmt::format("no operation succeeded for {:.3f} s, starting at {:.3f} s; the limit is {} s",
                        gap_.length.seconds(), gap_.from.seconds(), *limits_.gap_seconds));
   }
@@ -326,7 +315,7 @@ class AvailabilityRun {
       const std::string why = fmt::format(
           "{} crashed at {:.3f} s with {}, {}{}{}", crash.node, history_.time(crash.position).seconds(),
           crash.how, fault_before(faults, crash.position), crash.words.empty() ? "" : ": ", crash.words);
-      accuse("crashed", {{.invoke = crash.position, .complete = std::nullopt, .text = why}}, why);
+      accuse(builder_, "crashed", {{.invoke = crash.position, .complete = std::nullopt, .text = why}}, why);
     }
   }
 
@@ -369,15 +358,13 @@ class AvailabilityRun {
       if (outage.told == kDiskFull || blames_clients(operations_, time)) continue;
       outages.outages.push_back(outage);
       std::vector<WitnessStep> steps;
-      if (calm.healed) {
-        steps.push_back({.invoke = *calm.healed, .complete = std::nullopt, .text = {}});
-        steps.back().text =
-            fmt::format("the last fault was healed at {:.3f} s", history_.time(*calm.healed).seconds());
-      }
-      steps.push_back({.invoke = time.first, .complete = std::nullopt, .text = {}});
-      steps.back().text =
-          fmt::format("{} was the first request that was not served", history_.when(time.first));
-      accuse("recovery-too-long", std::move(steps),
+      if (calm.healed)
+        steps.push_back(
+            {*calm.healed, std::nullopt,
+             fmt::format("the last fault was healed at {:.3f} s", history_.time(*calm.healed).seconds())});
+      steps.push_back({time.first, std::nullopt,
+                       history_.when(time.first) + " was the first request that was not served"});
+      accuse(builder_, "recovery-too-long", std::move(steps),
              fmt::format("no request was served for {:.3f} s, from {:.3f} s until {}, though no fault was "
                          "active{}; the limit is {} s",
                          time.length().seconds(), time.from.seconds(), end_text(calm, time),
@@ -390,8 +377,7 @@ class AvailabilityRun {
   }
   [[nodiscard]] std::string error_of(const OperationRow& operation) const {
     if (!operation.completed()) return {};
-    const Value error = history_.pool().value(history_.error(operation.complete));
-    return error.as_string() == nullptr ? std::string() : *error.as_string();
+    return std::string(history_.pool().as_string(history_.error(operation.complete)).value_or(""));
   }
   [[nodiscard]] bool ends_within(const OperationRow& operation, const Unserved& time) const {
     return operation.completed() && operation.complete > time.first &&
@@ -463,7 +449,8 @@ class AvailabilityRun {
         "operation "
         "had worked before{}; the limit is {} s",
         kind, time.length().seconds(), time.from.seconds(), told_text(told), *limits_.recovery_seconds);
-    accuse("kind-not-recovered", {{.invoke = time.first, .complete = std::nullopt, .text = why}}, why);
+    accuse(builder_, "kind-not-recovered", {{.invoke = time.first, .complete = std::nullopt, .text = why}},
+           why);
   }
 
   /// Of a probe for a kind of operation or for a node.
@@ -490,7 +477,7 @@ class AvailabilityRun {
         length.seconds(), from.seconds(), before, told_text(told), *limits_.recovery_seconds,
         probe.nodes > 0 ? last_service_text(probe) + ". If a node may stay away, set expect.every_node: false"
                         : "");
-    accuse(probe.node.empty() ? "kind-not-recovered" : "node-not-recovered",
+    accuse(builder_, probe.node.empty() ? "kind-not-recovered" : "node-not-recovered",
            {{.invoke = probe.row.invoke, .complete = std::nullopt, .text = why}}, why);
   }
 
@@ -556,7 +543,7 @@ class AvailabilityRun {
   std::vector<OperationRow> load_;  ///< those that are not the examiner's
   const RestartWaits waits_;
   std::int64_t in_waits_ = 0;  ///< operations that began in them, and are not counted
-  FindingBuilder builder_{"availability"};
+  FindingBuilder& builder_;
   OutcomeCounts all_;
   std::map<std::string, OutcomeCounts> by_f_;
   std::vector<OperationRow> not_ok_;  ///< the first few
@@ -569,23 +556,13 @@ class AvailabilityRun {
   std::string silent_nodes_;  ///< the end of the valid finding's sentence
 };
 
-class Availability final : public Checker {
- public:
-  explicit Availability(const AvailabilityLimits& limits) : limits_(limits) {}
-
-  [[nodiscard]] std::string_view name() const override { return "availability"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    return AvailabilityRun(history, limits_).finish();
-  }
-
- private:
-  const AvailabilityLimits limits_;
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_availability_checker(const AvailabilityLimits& limits) {
-  return std::make_unique<Availability>(limits);
+  return make_judging_checker("availability",
+                              [limits](const HistoryTable& history, const Budget&, FindingBuilder& builder) {
+                                return AvailabilityRun(history, limits, builder).judge();
+                              });
 }
 
 }  // namespace ordeal

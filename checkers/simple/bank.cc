@@ -1,7 +1,7 @@
 #include "checkers/simple/bank.h"
 
 #include "checkers/elements.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -31,15 +31,18 @@ class BankRun {
       if (read.accounts == accounts) {
         comparable.push_back(read);
       } else {
-        accuse_accounts(read, accounts);
+        accuse_one(
+            builder_, "other-accounts", read.operation,
+            fmt::format("{} read the accounts {}, but other reads have {}",
+                        who_and_when(history_, read.operation), to_text(read.accounts), to_text(accounts)));
       }
     }
     const std::int64_t total = rules_.total ? *rules_.total : most_common(comparable, &Read::total);
     for (const Read& read : comparable) {
       if (read.total == total) continue;
-      accuse("wrong-total", read.operation,
-             fmt::format("{} read a total of {}, expected {}", who_and_when(history_, read.operation),
-                         read.total, total));
+      accuse_one(builder_, "wrong-total", read.operation,
+                 fmt::format("{} read a total of {}, expected {}", who_and_when(history_, read.operation),
+                             read.total, total));
     }
   }
 
@@ -100,58 +103,26 @@ class BankRun {
                         operation.invoke, to_text(balance), account));
       }
       if (amount == nullptr) {
-        accuse("missing-balance", operation,
-               fmt::format("{} read {} for account {}", who_and_when(history_, operation), to_text(balance),
-                           account));
+        accuse_one(builder_, "missing-balance", operation,
+                   fmt::format("{} read {} for account {}", who_and_when(history_, operation),
+                               to_text(balance), account));
         return;
       }
       if (__builtin_add_overflow(read.total, *amount, &read.total))
         return builder_.give_up("a total does not fit into 64 bits");
       if (*amount < 0 && !rules_.negative_balances) {
-        accuse("negative-balance", operation,
-               fmt::format("{} read {} for account {}", who_and_when(history_, operation), *amount, account));
+        accuse_one(
+            builder_, "negative-balance", operation,
+            fmt::format("{} read {} for account {}", who_and_when(history_, operation), *amount, account));
       }
     }
     reads_.push_back(std::move(read));
-  }
-
-  void accuse_accounts(const Read& read, const Value::List& accounts) {
-    accuse("other-accounts", read.operation,
-           fmt::format("{} read the accounts {}, but other reads have {}",
-                       who_and_when(history_, read.operation), to_text(read.accounts), to_text(accounts)));
-  }
-
-  void accuse(std::string_view name, const OperationRow& operation, const std::string& why) {
-    Witness witness;
-    witness.stuck = {step_of(operation, why)};
-    builder_.accuse(name, std::move(witness), why);
   }
 
   const HistoryTable& history_;
   const BankRules& rules_;
   FindingBuilder& builder_;
   std::vector<Read> reads_;
-};
-
-class Bank final : public Checker {
- public:
-  explicit Bank(const BankRules& rules) : rules_(rules) {}
-
-  [[nodiscard]] std::string_view name() const override { return "bank"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure :
-         {"wrong-total", "negative-balance", "missing-balance", "other-accounts", "reads"})
-      builder.count(figure, 0);
-    judge_keys(history, budget, {"read", "transfer"}, builder,
-               [&](const auto& operations) { BankRun(history, rules_, builder).judge(operations); });
-    const std::int64_t reads = builder.figure("reads");
-    if (reads == 0) builder.give_up("no read succeeded: nothing was checked");
-    return std::move(builder).finish(fmt::format("{} reads, each with the same total", reads));
-  }
-
- private:
-  const BankRules rules_;
 };
 
 }  // namespace
@@ -176,7 +147,17 @@ Result<BankRules> BankRules::parse(const Value& value) {
 }
 
 std::unique_ptr<Checker> make_bank_checker(const BankRules& rules) {
-  return std::make_unique<Bank>(rules);
+  const auto judge = [rules](const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
+    for (const char* figure :
+         {"wrong-total", "negative-balance", "missing-balance", "other-accounts", "reads"})
+      builder.count(figure, 0);
+    judge_keys(history, budget, {"read", "transfer"}, builder,
+               [&](const auto& operations) { BankRun(history, rules, builder).judge(operations); });
+    const std::int64_t reads = builder.figure("reads");
+    if (reads == 0) builder.give_up("no read succeeded: nothing was checked");
+    return fmt::format("{} reads, each with the same total", reads);
+  };
+  return make_judging_checker("bank", judge);
 }
 
 }  // namespace ordeal

@@ -1,7 +1,7 @@
 #include "checkers/final_reads.h"
 #include "checkers/simple/bank.h"
 #include "checkers/simple/convergence.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -109,22 +109,15 @@ class BankTransfersRun {
       const bool is_explained = low <= *balance && *balance <= high;
       if (is_explained && *balance >= 0) continue;
       if (is_explained)
-        return accuse(
-            "negative-balance", read,
+        return accuse_one(
+            builder_, "negative-balance", read,
             fmt::format("{} read a final balance of {} for account {}, which no transfer may overdraw",
                         who_and_when(history_, read), *balance, account));
       const std::string why =
           fmt::format("{} read a final balance of {} for account {}, but the transfers leave it with {}",
-                      who_and_when(history_, read), *balance, account,
-                      low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
-      return accuse("wrong-balance", read, why);
+                      who_and_when(history_, read), *balance, account, range_text(low, high));
+      return accuse_one(builder_, "wrong-balance", read, why);
     }
-  }
-
-  void accuse(const char* anomaly, const OperationRow& read, const std::string& why) {
-    Witness witness;
-    witness.stuck = {step_of(read, why)};
-    builder_.accuse(anomaly, std::move(witness), why);
   }
 
   const HistoryTable& history_;
@@ -133,33 +126,23 @@ class BankTransfersRun {
   std::vector<BankTransfer> transfers_;  ///< that may have happened, in order of invocation
 };
 
-class BankTransfers final : public Checker {
- public:
-  explicit BankTransfers(std::int64_t first_balance) : first_balance_(first_balance) {}
-
-  [[nodiscard]] std::string_view name() const override { return "bank-transfers"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure : {"wrong-balance", "negative-balance", "reads"}) builder.count(figure, 0);
-    const FinalReads finals = find_final_reads(history);
-    judge_keys(history, budget, {"read", "transfer"}, builder, [&](const auto& operations) {
-      const auto reads = finals.find(history.key(operations.front().invoke));
-      if (reads != finals.end())
-        BankTransfersRun(history, first_balance_, builder).judge(operations, reads->second);
-    });
-    const std::int64_t reads = builder.figure("reads");
-    if (reads == 0)
-      builder.leave_unchecked("balances-unread",
-                              "whether the balances match the transfers, because no final read succeeded");
-    return std::move(builder).finish(
-        reads == 0 ? "the history has no final reads, so no balance was compared with the transfers"
-                   : plural(static_cast<std::uint64_t>(reads), "final read") +
-                         " with balances that the transfers explain");
-  }
-
- private:
-  const std::int64_t first_balance_;
-};
+std::string judge_transfers(std::int64_t first_balance, const HistoryTable& history, const Budget& budget,
+                            FindingBuilder& builder) {
+  for (const char* figure : {"wrong-balance", "negative-balance", "reads"}) builder.count(figure, 0);
+  const FinalReads finals = find_final_reads(history);
+  judge_keys(history, budget, {"read", "transfer"}, builder, [&](const auto& operations) {
+    const auto reads = finals.find(history.key(operations.front().invoke));
+    if (reads != finals.end())
+      BankTransfersRun(history, first_balance, builder).judge(operations, reads->second);
+  });
+  const std::int64_t reads = builder.figure("reads");
+  if (reads == 0)
+    builder.leave_unchecked("balances-unread",
+                            "whether the balances match the transfers, because no final read succeeded");
+  return reads == 0 ? "the history has no final reads, so no balance was compared with the transfers"
+                    : plural(static_cast<std::uint64_t>(reads), "final read") +
+                          " with balances that the transfers explain";
+}
 
 }  // namespace
 
@@ -173,7 +156,7 @@ Result<BankStart> BankStart::parse(const Value& value) {
 }
 
 std::unique_ptr<Checker> make_bank_transfers_checker(const BankStart& start) {
-  return std::make_unique<BankTransfers>(start.balance);
+  return make_judging_checker("bank-transfers", std::bind_front(judge_transfers, start.balance));
 }
 
 }  // namespace ordeal

@@ -2,6 +2,7 @@
 
 #include "checkers/elements.h"
 #include "checkers/final_reads.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -149,9 +150,9 @@ class ConvergenceJudge {
         const std::string why = fmt::format(
             "the nodes did not converge: in the final reads of {}, {} returned {} and {} returned {}",
             to_text(name), reads[a].reader, to_text(states[a]), reads[b].reader, to_text(states[b]));
-        return accuse("diverged", key,
+        return accuse(builder_, "diverged",
                       {step(reads[a].operation, "read"), step(reads[b].operation, "read a different value")},
-                      why);
+                      why, name);
       }
     }
     late_keys_.push_back(name);
@@ -206,11 +207,12 @@ class ConvergenceJudge {
       if (fresh) continue;
       ++compared_;
       if (first->second.first == *digest) continue;
-      accuse("digests-differ", key,
+      accuse(builder_, "digests-differ",
              {step(first->second.second, "got the digest " + text(first->second.first)),
               step(operation, "got the digest " + text(*digest))},
              fmt::format("{}: the digests {} and {} differ for the same version vector {}", text(key),
-                         text(first->second.first), text(*digest), text(*vector)));
+                         text(first->second.first), text(*digest), text(*vector)),
+             history_.pool().value(key));
     }
   }
 
@@ -269,16 +271,10 @@ class ConvergenceJudge {
   }
 
   [[nodiscard]] std::string text(Cell cell) const { return to_text(history_.pool().value(cell)); }
-  [[nodiscard]] WitnessStep step(const OperationRow& operation, std::string_view what) const {
+  [[nodiscard]] WitnessStep step(const OperationRow& operation, const std::string& what) const {
     const NodeId node = node_of(history_, operation);
-    const std::string where = node == kNoNode ? std::string() : fmt::format(" on {}", node_name(node));
-    return step_of(operation, fmt::format("{}{} {}", who_and_when(history_, operation), where, what));
-  }
-  void accuse(std::string_view name, Cell key, std::vector<WitnessStep> steps, const std::string& why) {
-    Witness witness;
-    witness.key = history_.pool().value(key);
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
+    return step_by(history_, operation,
+                   node == kNoNode ? what : fmt::format("on {} {}", node_name(node), what));
   }
 
   const HistoryTable& history_;
@@ -289,19 +285,14 @@ class ConvergenceJudge {
   std::vector<Value> late_keys_;
 };
 
-class Convergence final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "convergence"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    FindingBuilder builder(name());
-    const FinalReads reads = find_final_reads(history);
-    const std::int64_t compared = judge_convergence(history, reads, sorted_edn_set, builder);
-    builder.count("keys", static_cast<std::int64_t>(reads.size()));
-    if (compared == 0) builder.give_up("no key has two final reads, so nothing was compared");
-    return std::move(builder).finish(
-        fmt::format("{} keys; the final reads show no divergence", reads.size()));
-  }
-};
+std::string judge_final_reads(const HistoryTable& history, const Budget& /*budget*/,
+                              FindingBuilder& builder) {
+  const FinalReads reads = find_final_reads(history);
+  const std::int64_t compared = judge_convergence(history, reads, sorted_edn_set, builder);
+  builder.count("keys", static_cast<std::int64_t>(reads.size()));
+  if (compared == 0) builder.give_up(kNothingCompared);
+  return fmt::format("{} keys; the final reads show no divergence", reads.size());
+}
 
 }  // namespace
 
@@ -333,7 +324,7 @@ std::int64_t judge_convergence(const HistoryTable& history, const FinalReads& re
 }
 
 std::unique_ptr<Checker> make_convergence_checker() {
-  return std::make_unique<Convergence>();
+  return make_judging_checker("convergence", judge_final_reads);
 }
 
 }  // namespace ordeal

@@ -1,6 +1,6 @@
 #include "checkers/simple/counter.h"
 
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -45,12 +45,7 @@ class CounterRun {
       : history_(history), operations_(operations), has_results_(has_results), builder_(builder) {}
 
   void judge() && {
-    std::vector<std::pair<std::uint32_t, const OperationRow*>> events;
-    for (const OperationRow& operation : operations_) {
-      events.emplace_back(operation.invoke, &operation);
-      if (operation.completed()) events.emplace_back(operation.complete, &operation);
-    }
-    std::sort(events.begin(), events.end());
+    const auto events = events_in_order(operations_);
     for (std::size_t i = 0; i < events.size() && !failed_; ++i) event(events[i].first, *events[i].second);
     builder_.add("reads", reads_);
     builder_.add("adds", adds_);
@@ -104,9 +99,7 @@ class CounterRun {
     const std::string text =
         fmt::format("{} read {}, but the counter was between {} and {} at that time",
                     who_and_when(history_, operation), to_text(result), allowed.low, allowed.high);
-    Witness witness;
-    witness.stuck = {step_of(operation, text)};
-    builder_.accuse("out-of-bounds", std::move(witness), text);
+    accuse_one(builder_, "out-of-bounds", operation, text);
   }
 
   void give_up(const std::string& why) {
@@ -126,31 +119,22 @@ class CounterRun {
   FindingBuilder& builder_;
 };
 
-class Counter final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "counter"; }
-
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure : {"out-of-bounds", "reads", "adds"}) builder.count(figure, 0);
-    bool has_results = false;
-    for (std::size_t i = 0; i < history.size() && !has_results; ++i)
-      has_results =
-          history.type(i) == OpType::kOk && history.f_text(i) == "read" && !history.value(i).is_nil();
-    judge_keys(
-        history, budget, {"add", "increment", "decrement", "read"}, builder,
-        [&](const auto& operations) { CounterRun(history, operations, has_results, builder).judge(); });
-    const std::int64_t reads = builder.figure("reads");
-    if (reads == 0) builder.give_up("no read succeeded: nothing was checked");
-    return std::move(builder).finish(
-        fmt::format("{} reads, each within the bounds set by acknowledged and indeterminate updates", reads));
-  }
-};
+std::string judge_counters(const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
+  for (const char* figure : {"out-of-bounds", "reads", "adds"}) builder.count(figure, 0);
+  bool has_results = false;
+  for (std::size_t i = 0; i < history.size() && !has_results; ++i)
+    has_results = history.type(i) == OpType::kOk && history.f_text(i) == "read" && !history.value(i).is_nil();
+  judge_keys(history, budget, {"add", "increment", "decrement", "read"}, builder,
+             [&](const auto& operations) { CounterRun(history, operations, has_results, builder).judge(); });
+  const std::int64_t reads = builder.figure("reads");
+  if (reads == 0) builder.give_up("no read succeeded: nothing was checked");
+  return fmt::format("{} reads, each within the bounds set by acknowledged and indeterminate updates", reads);
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_counter_checker() {
-  return std::make_unique<Counter>();
+  return make_judging_checker("counter", judge_counters);
 }
 
 }  // namespace ordeal

@@ -1,6 +1,6 @@
 #include "checkers/simple/counter_order.h"
 
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -47,11 +47,10 @@ void accuse_lower_sum(const HistoryTable& history, const SumRead& earlier, const
       fmt::format("{} read {} after {} had returned {}, but the counter is never decremented",
                   who_and_when(history, later.operation), later.sum,
                   node_name(history.node(later.operation.complete)), earlier.sum);
-  Witness witness;
-  witness.stuck = {step_of(later.operation, text),
-                   step_of(earlier.operation,
-                           fmt::format("{} read {}", who_and_when(history, earlier.operation), earlier.sum))};
-  builder.accuse("decreased", std::move(witness), text);
+  accuse(builder, "decreased",
+         {step_of(later.operation, text),
+          step_by(history, earlier.operation, fmt::format("read {}", earlier.sum))},
+         text);
 }
 
 void compare_sums(const HistoryTable& history, std::vector<SumRead> reads, FindingBuilder& builder) {
@@ -67,29 +66,21 @@ void compare_sums(const HistoryTable& history, std::vector<SumRead> reads, Findi
   builder.add("reads", std::ssize(reads));
 }
 
-class CounterOrder final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "counter-order"; }
-
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure : {"decreased", "reads"}) builder.count(figure, 0);
-    judge_keys(history, budget, {"add", "increment", "decrement", "read"}, builder,
-               [&](const std::vector<OperationRow>& operations) {
-                 if (!counter_only_grows(history, operations)) return;
-                 for (auto& [node, reads] : sums_by_node(history, operations))
-                   compare_sums(history, std::move(reads), builder);
-               });
-    const std::int64_t reads = builder.figure("reads");
-    return std::move(builder).finish(
-        fmt::format("{} reads, none lower than an earlier one at the same node", reads));
-  }
-};
+std::string judge_counter_order(const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
+  for (const char* figure : {"decreased", "reads"}) builder.count(figure, 0);
+  judge_keys(history, budget, {"add", "increment", "decrement", "read"}, builder,
+             [&](const std::vector<OperationRow>& operations) {
+               if (!counter_only_grows(history, operations)) return;
+               for (auto& [node, reads] : sums_by_node(history, operations))
+                 compare_sums(history, std::move(reads), builder);
+             });
+  return fmt::format("{} reads, none lower than an earlier one at the same node", builder.figure("reads"));
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_counter_order_checker() {
-  return std::make_unique<CounterOrder>();
+  return make_judging_checker("counter-order", judge_counter_order);
 }
 
 }  // namespace ordeal

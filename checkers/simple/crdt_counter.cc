@@ -1,6 +1,6 @@
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/crdt.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -71,10 +71,10 @@ bool widen(std::vector<std::int64_t>& sums, std::int64_t delta, std::int64_t cou
 
 class CrdtCounterRun {
  public:
-  CrdtCounterRun(const HistoryTable& history, const Budget& budget)
-      : history_(history), budget_(budget), operations_(history.operations()) {}
+  CrdtCounterRun(const HistoryTable& history, const Budget& budget, FindingBuilder& builder)
+      : history_(history), budget_(budget), operations_(history.operations()), builder_(builder) {}
 
-  Finding finish() && {
+  std::string judge() && {
     for (const char* name : {"out-of-bounds", "decreased"}) builder_.count(name, 0);
     const FinalReads finals = find_final_reads(history_);
     const std::int64_t compared = judge_convergence(
@@ -93,9 +93,8 @@ class CrdtCounterRun {
     builder_.count("reads", reads_);
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     if (problem_) builder_.give_up(*problem_);
-    if (compared == 0 && !problem_) builder_.give_up("no key has two final reads, so nothing was compared");
-    return std::move(builder_).finish(
-        fmt::format("{} reads were within bounds, and the final reads show no divergence", reads_));
+    if (compared == 0) builder_.give_up(kNothingCompared);
+    return fmt::format("{} reads were within bounds, and the final reads show no divergence", reads_);
   }
 
  private:
@@ -132,13 +131,7 @@ class CrdtCounterRun {
 
   /// Event by event, so that each read finds what was possible and what was certain at its moments.
   void replay() {
-    std::vector<std::pair<std::uint32_t, const OperationRow*>> events;
-    for (const OperationRow& operation : operations_) {
-      events.emplace_back(operation.invoke, &operation);
-      if (operation.completed()) events.emplace_back(operation.complete, &operation);
-    }
-    std::sort(events.begin(), events.end());
-    for (const auto& [position, operation] : events) {
+    for (const auto& [position, operation] : events_in_order(operations_)) {
       if (problem_) return;
       // A final read may take milliseconds.
       if ((position % kEventsPerLook == 0 || finals_.contains(position)) && budget_.stopped())
@@ -233,7 +226,7 @@ class CrdtCounterRun {
                     final ? " in a final read" : "",
                     final ? "the acknowledged and indeterminate updates"
                           : "its session's updates and the other invoked updates",
-                    low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
+                    range_text(low, high));
     std::vector<WitnessStep> steps = {step_of(operation, why)};
     const Change* last = nullptr;
     for (const Change& change : key.changes) {
@@ -244,10 +237,10 @@ class CrdtCounterRun {
     }
     if (last != nullptr) {
       steps.push_back(
-          step_of(last->operation, fmt::format("{} was the last update that the read had to include: {:+}",
-                                               who_and_when(history_, last->operation), last->delta)));
+          step_by(history_, last->operation,
+                  fmt::format("was the last update that the read had to include: {:+}", last->delta)));
     }
-    accuse("out-of-bounds", operation, std::move(steps), why);
+    accuse(builder_, "out-of-bounds", std::move(steps), why, key_of(operation));
   }
 
   void compare(const OperationRow& operation, const CounterKey& key, std::int64_t value) {
@@ -256,26 +249,21 @@ class CrdtCounterRun {
       const OperationRow& before = last->second.second;
       const std::string why = fmt::format("{} read {} after reading {}, but the counter is never decremented",
                                           who_and_when(history_, operation), value, last->second.first);
-      accuse("decreased", operation,
-             {step_of(before, fmt::format("{} read {}", who_and_when(history_, before), last->second.first)),
-              step_of(operation, why)},
-             why);
+      accuse(builder_, "decreased",
+             {step_by(history_, before, fmt::format("read {}", last->second.first)), step_of(operation, why)},
+             why, key_of(operation));
     }
     last->second = {value, operation};
   }
 
-  void accuse(std::string_view name, const OperationRow& read, std::vector<WitnessStep> steps,
-              const std::string& why) {
-    Witness witness;
-    witness.key = history_.pool().value(history_.key(read.invoke));
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
+  [[nodiscard]] Value key_of(const OperationRow& read) const {
+    return history_.pool().value(history_.key(read.invoke));
   }
 
   const HistoryTable& history_;
   const Budget& budget_;
   const std::vector<OperationRow> operations_;
-  FindingBuilder builder_{"crdt-counter"};
+  FindingBuilder& builder_;
   std::map<Cell, CounterKey> keys_;
   std::set<std::uint32_t> finals_;                 ///< invocations
   std::map<std::uint32_t, KnownThen> known_then_;  ///< by invocation of a final read
@@ -287,18 +275,13 @@ class CrdtCounterRun {
   std::optional<std::string> problem_;
 };
 
-class CrdtCounter final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "crdt-counter"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    return CrdtCounterRun(history, budget).finish();
-  }
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_crdt_counter_checker() {
-  return std::make_unique<CrdtCounter>();
+  return make_judging_checker("crdt-counter",
+                              [](const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
+                                return CrdtCounterRun(history, budget, builder).judge();
+                              });
 }
 
 }  // namespace ordeal

@@ -1,7 +1,7 @@
 #include "checkers/elements.h"
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/crdt.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -35,14 +35,14 @@ Value sorted_siblings(const Value& value) {
 
 class CrdtRegisterRun {
  public:
-  explicit CrdtRegisterRun(const HistoryTable& history)
-      : history_(history), operations_(history.operations()) {}
+  CrdtRegisterRun(const HistoryTable& history, FindingBuilder& builder)
+      : history_(history), operations_(history.operations()), builder_(builder) {}
 
-  Finding finish() && {
+  std::string judge() && {
     for (const char* name : {"phantom", "lost"}) builder_.count(name, 0);
     const FinalReads finals = find_final_reads(history_);
     const std::int64_t compared = judge_convergence(history_, finals, sorted_siblings, builder_);
-    if (!knows_all(history_, operations_, {"write", "read"}, builder_)) return std::move(builder_).finish({});
+    if (!knows_all(history_, operations_, {"write", "read"}, builder_)) return {};
     for (const OperationRow& operation : operations_) {
       if (history_.f_text(operation.invoke) == "write") collect(operation);
     }
@@ -59,9 +59,9 @@ class CrdtRegisterRun {
     builder_.count("reads", reads_);
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     builder_.count("lww-inversions", inversions_);
-    if (compared == 0) builder_.give_up("no key has two final reads, so nothing was compared");
-    return std::move(builder_).finish(
-        fmt::format("{} reads returned only written values, and the final reads show no divergence", reads_));
+    if (compared == 0) builder_.give_up(kNothingCompared);
+    return fmt::format("{} reads returned only written values, and the final reads show no divergence",
+                       reads_);
   }
 
  private:
@@ -113,11 +113,8 @@ class CrdtRegisterRun {
         fmt::format("{} read {}, {}", who_and_when(history_, read), to_text(value),
                     failed ? "whose write had failed" : "which no operation had tried to write");
     std::vector<WitnessStep> steps = {step_of(read, why)};
-    if (failed) {
-      const OperationRow& write = *found->second.failed;
-      steps.push_back(step_of(write, fmt::format("{} failed to write it", who_and_when(history_, write))));
-    }
-    accuse("phantom", key, std::move(steps), why);
+    if (failed) steps.push_back(step_by(history_, *found->second.failed, "failed to write it"));
+    accuse(builder_, "phantom", std::move(steps), why, history_.pool().value(key));
   }
 
   void judge(Cell key, const OperationRow& read) {
@@ -130,9 +127,8 @@ class CrdtRegisterRun {
     const OperationRow& write = first->second;
     const std::string why = fmt::format("{} read nothing in a final read, but {} had been written",
                                         who_and_when(history_, read), to_text(argument_of(history_, write)));
-    accuse("lost", key,
-           {step_of(read, why), step_of(write, fmt::format("{} wrote it", who_and_when(history_, write)))},
-           why);
+    accuse(builder_, "lost", {step_of(read, why), step_by(history_, write, "wrote it")}, why,
+           history_.pool().value(key));
   }
 
   /// Whether the session that wrote what is there in the end had written something else after it.
@@ -144,16 +140,9 @@ class CrdtRegisterRun {
            last->second.complete < read.invoke;
   }
 
-  void accuse(std::string_view name, Cell key, std::vector<WitnessStep> steps, const std::string& why) {
-    Witness witness;
-    witness.key = history_.pool().value(key);
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
-  }
-
   const HistoryTable& history_;
   const std::vector<OperationRow> operations_;
-  FindingBuilder builder_{"crdt-register"};
+  FindingBuilder& builder_;
   std::map<std::pair<Cell, Value>, WrittenValue> written_;
   std::map<Cell, OperationRow> first_;               ///< the write of a key that succeeded first
   std::map<Session, OperationRow> last_of_session_;  ///< the last write that succeeded
@@ -161,18 +150,13 @@ class CrdtRegisterRun {
   std::int64_t inversions_ = 0;
 };
 
-class CrdtRegister final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "crdt-register"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    return CrdtRegisterRun(history).finish();
-  }
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_crdt_register_checker() {
-  return std::make_unique<CrdtRegister>();
+  return make_judging_checker("crdt-register",
+                              [](const HistoryTable& history, const Budget&, FindingBuilder& builder) {
+                                return CrdtRegisterRun(history, builder).judge();
+                              });
 }
 
 }  // namespace ordeal

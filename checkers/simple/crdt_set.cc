@@ -2,7 +2,7 @@
 #include "checkers/elements.h"
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/crdt.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -48,15 +48,15 @@ Value sorted_set(const Value& value) {
 
 class CrdtSetRun {
  public:
-  CrdtSetRun(const HistoryTable& history, const Budget& budget) : history_(history), budget_(budget) {}
+  CrdtSetRun(const HistoryTable& history, const Budget& budget, FindingBuilder& builder)
+      : history_(history), budget_(budget), builder_(builder) {}
 
-  Finding finish() && {
+  std::string judge() && {
     for (const char* name : {"lost", "phantom", "resurrected"}) builder_.count(name, 0);
     const FinalReads finals = find_final_reads(history_);
     const std::int64_t compared = judge_convergence(history_, finals, sorted_set, builder_);
     const std::vector<OperationRow> operations = history_.operations();
-    if (!knows_all(history_, operations, {"add", "remove", "read"}, builder_))
-      return std::move(builder_).finish({});
+    if (!knows_all(history_, operations, {"add", "remove", "read"}, builder_)) return {};
     for (const OperationRow& operation : operations) count(operation);
     for (const OperationRow& operation : operations) look_at(operation);
     for (CrdtElement& element : elements_) {
@@ -75,9 +75,8 @@ class CrdtSetRun {
     builder_.count("elements", static_cast<std::int64_t>(elements_.size()));
     builder_.count("keys", static_cast<std::int64_t>(finals.size()));
     if (problem_) builder_.give_up(*problem_);
-    if (compared == 0 && !problem_) builder_.give_up("no key has two final reads, so nothing was compared");
-    return std::move(builder_).finish(
-        fmt::format("{} elements, and the final reads show no divergence", elements_.size()));
+    if (compared == 0) builder_.give_up(kNothingCompared);
+    return fmt::format("{} elements, and the final reads show no divergence", elements_.size());
   }
 
  private:
@@ -230,40 +229,33 @@ class CrdtSetRun {
             fmt::format("{} did not see {} in a final read, though it was added {}",
                         who_and_when(history_, read), to_text(element.value),
                         element.removes.empty() ? "and never removed" : "again after its last removal");
-        accuse("lost", key, {step_of(read, why), step(*element.kept, "added it")}, why);
+        accuse(builder_, "lost", {step_of(read, why), step_by(history_, *element.kept, "added it")}, why,
+               history_.pool().value(key));
       }
       if (there && element.removed && element.removed->complete < read.invoke &&
           !std::exchange(element.resurrected, true)) {
         const std::string why = fmt::format("{} saw {} in a final read, though it had been removed",
                                             who_and_when(history_, read), to_text(element.value));
-        accuse("resurrected", key,
-               {step_of(read, why), step(*element.removed, "removed it after observing it")}, why);
+        accuse(builder_, "resurrected",
+               {step_of(read, why), step_by(history_, *element.removed, "removed it after observing it")},
+               why, history_.pool().value(key));
       }
     }
   }
 
-  [[nodiscard]] WitnessStep step(const OperationRow& operation, std::string_view what) const {
-    return step_of(operation, fmt::format("{} {}", who_and_when(history_, operation), what));
-  }
   void accuse_phantom(const OperationRow& read, Cell key, const CrdtElement& element) {
     const std::string why =
         fmt::format("{} read {}, {}", who_and_when(history_, read), to_text(element.value),
                     element.failed && element.adds.empty() ? "whose add had failed"
                                                            : "which no operation had tried to add");
     std::vector<WitnessStep> steps = {step_of(read, why)};
-    if (element.failed) steps.push_back(step(*element.failed, "failed to add it"));
-    accuse("phantom", key, std::move(steps), why);
-  }
-  void accuse(std::string_view name, Cell key, std::vector<WitnessStep> steps, const std::string& why) {
-    Witness witness;
-    witness.key = history_.pool().value(key);
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
+    if (element.failed) steps.push_back(step_by(history_, *element.failed, "failed to add it"));
+    accuse(builder_, "phantom", std::move(steps), why, history_.pool().value(key));
   }
 
   const HistoryTable& history_;
   const Budget& budget_;
-  FindingBuilder builder_{"crdt-set"};
+  FindingBuilder& builder_;
   ValuePool pool_;        ///< of elements with the numbers of their keys
   DenseNumbers keys_;     ///< of cells of the history
   DenseNumbers numbers_;  ///< of elements
@@ -273,18 +265,13 @@ class CrdtSetRun {
   std::optional<std::string> problem_;
 };
 
-class CrdtSet final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "crdt-set"; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    return CrdtSetRun(history, budget).finish();
-  }
-};
-
 }  // namespace
 
 std::unique_ptr<Checker> make_crdt_set_checker() {
-  return std::make_unique<CrdtSet>();
+  return make_judging_checker("crdt-set",
+                              [](const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
+                                return CrdtSetRun(history, budget, builder).judge();
+                              });
 }
 
 }  // namespace ordeal

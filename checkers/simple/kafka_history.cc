@@ -83,15 +83,15 @@ class KafkaReader {
     return seeks && history_.pool().value(*seeks) == Value(true);
   }
 
+  [[nodiscard]] KafkaOperation begin(const OperationRow& operation) const {
+    KafkaOperation out;
+    out.operation = operation;
+    out.outcome = outcome_of(history_, operation);
+    return out;
+  }
+
   void transact(const OperationRow& operation) {
-    KafkaOperation out{.operation = operation,
-                       .outcome = outcome_of(history_, operation),
-                       .sends = {},
-                       .polls = {},
-                       .rebalanced = {},
-                       .assigns = false,
-                       .from_beginning = false,
-                       .assigned = {}};
+    KafkaOperation out = begin(operation);
     const Value value = value_of(operation);
     if (value.as_list() == nullptr)
       return malformed(operation, fmt::format("the value {}, which is not a list", to_text(value)));
@@ -162,19 +162,14 @@ class KafkaReader {
   }
 
   void assign(const OperationRow& operation) {
-    const OpType outcome = outcome_of(history_, operation);
-    if (outcome == OpType::kFail) return;
+    if (outcome_of(history_, operation) == OpType::kFail) return;
     const Value value = value_of(operation);
     if (value.as_list() == nullptr)
       return malformed(operation, fmt::format("the value {}, which is not a list of keys", to_text(value)));
-    out_.operations.push_back({.operation = operation,
-                               .outcome = outcome,
-                               .sends = {},
-                               .polls = {},
-                               .rebalanced = {},
-                               .assigns = true,
-                               .from_beginning = seeks_to_beginning(operation),
-                               .assigned = key_numbers(*value.as_list())});
+    KafkaOperation& out = out_.operations.emplace_back(begin(operation));
+    out.assigns = true;
+    out.from_beginning = seeks_to_beginning(operation);
+    out.assigned = key_numbers(*value.as_list());
   }
 
   const HistoryTable& history_;

@@ -1,7 +1,7 @@
 #include "checkers/simple/kafka_log.h"
 
 #include "checkers/final_reads.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/kafka_history.h"
 #include "checkers/transactions/digraph.h"
 
@@ -56,18 +56,18 @@ using LeftOffs = std::map<std::int64_t, std::map<std::uint32_t, LeftOff>>;  ///<
 
 class KafkaRun {
  public:
-  KafkaRun(const HistoryTable& history, FinalPolls polls, std::string_view name)
+  KafkaRun(const HistoryTable& history, FinalPolls polls, FindingBuilder& builder)
       : history_(history),
         drained_(polls == FinalPolls::kOfEverything),
-        builder_(name),
+        builder_(builder),
         kafka_(read_kafka(history)) {}
 
-  Finding finish() && {
+  std::string judge() && {
     for (const char* name :
          {"inconsistent-offsets", "duplicate", "lost-write", "G1a", "G1c", "unexpected", "precommitted-read",
           "nonmonotonic-poll", "poll-skip", "nonmonotonic-send", "int-nonmonotonic-poll", "int-poll-skip",
           "int-nonmonotonic-send", "int-send-skip", "unseen"}) {
-      figures_[name] = 0;
+      builder_.count(name, 0);
     }
     stories_.resize(kafka_.messages.size());
     tell_stories();
@@ -383,7 +383,7 @@ class KafkaRun {
     return to_text(kafka_.messages[message].value);
   }
   [[nodiscard]] WitnessStep step(std::uint32_t number, std::string_view what) const {
-    return step_of(at(number).operation, fmt::format("{} {}", who(number), what));
+    return step_by(history_, at(number).operation, what);
   }
 
   /// Whether it is a violation, and not only worth counting.
@@ -395,69 +395,48 @@ class KafkaRun {
 
   void accuse(std::string_view name, std::uint32_t key, std::vector<WitnessStep> steps,
               const std::string& why) {
-    ++figures_[std::string(name)];
-    if (!forbidden(name)) return;
-    Witness witness;
-    witness.key = kafka_.keys[key];
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
+    if (!forbidden(name)) return builder_.add(name, 1);
+    ordeal::accuse(builder_, name, std::move(steps), why, kafka_.keys[key]);
   }
 
-  Finding conclude() && {
-    for (const auto& [name, number] : figures_) builder_.count(name, number);
+  std::string conclude() && {
     builder_.count("messages", static_cast<std::int64_t>(kafka_.messages.size()));
     builder_.count("keys", static_cast<std::int64_t>(kafka_.keys.size()));
-    if (!drained_ && figures_["unseen"] > 0)
+    if (!drained_ && builder_.figure("unseen") > 0)
       builder_.leave_unchecked("messages-unpolled",
                                fmt::format("{} acknowledged messages that no poll returned. If the test "
                                            "polls everything in the end, use kafka-log-drained",
-                                           figures_["unseen"]));
+                                           builder_.figure("unseen")));
     if (has_transactions_)
       builder_.leave_unchecked(
           "write-cycles",
           "cycles of transactions that depend on the order of their sends, which Kafka allows");
-    if (kafka_.problem) {
-      builder_.give_up(*kafka_.problem);
-    } else if (!any_polled_) {
-      builder_.give_up("no poll returned anything: nothing was checked");
-    }
-    return std::move(builder_).finish(fmt::format("{} messages on {} keys, with no anomaly in any log",
-                                                  kafka_.messages.size(), kafka_.keys.size()));
+    if (kafka_.problem) builder_.give_up(*kafka_.problem);
+    if (!any_polled_) builder_.give_up("no poll returned anything: nothing was checked");
+    return fmt::format("{} messages on {} keys, with no anomaly in any log", kafka_.messages.size(),
+                       kafka_.keys.size());
   }
 
   const HistoryTable& history_;
   const bool drained_;
-  FindingBuilder builder_;
+  FindingBuilder& builder_;
   const KafkaHistory kafka_;
   std::vector<MessageStory> stories_;
   std::vector<LogEntry> log_;
   std::vector<std::vector<std::int64_t>> offsets_;  ///< by key: all that are known, ascending
   LeftOffs last_polls_;
   LeftOffs last_sends_;
-  std::map<std::string, std::int64_t> figures_;
   bool any_polled_ = false;
   bool has_transactions_ = false;  ///< that send and have more than one step
-};
-
-class KafkaLog final : public Checker {
- public:
-  explicit KafkaLog(FinalPolls polls) : polls_(polls) {}
-
-  [[nodiscard]] std::string_view name() const override {
-    return polls_ == FinalPolls::kOfEverything ? "kafka-log-drained" : "kafka-log";
-  }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    return KafkaRun(history, polls_, name()).finish();
-  }
-
- private:
-  const FinalPolls polls_;
 };
 
 }  // namespace
 
 std::unique_ptr<Checker> make_kafka_log_checker(FinalPolls polls) {
-  return std::make_unique<KafkaLog>(polls);
+  const auto judge = [polls](const HistoryTable& history, const Budget&, FindingBuilder& builder) {
+    return KafkaRun(history, polls, builder).judge();
+  };
+  return make_judging_checker(polls == FinalPolls::kOfEverything ? "kafka-log-drained" : "kafka-log", judge);
 }
 
 }  // namespace ordeal

@@ -1,10 +1,10 @@
 #include "checkers/simple/leave_out.h"
 
-#include "checkers/dense_numbers.h"
 #include "checkers/elements.h"
 #include "checkers/find_needed.h"
 #include "checkers/simple/finding_builder.h"
 #include "checkers/simple/lock_safety.h"
+#include "checkers/transactions/interner.h"
 #include "common/check.h"
 
 #include <algorithm>
@@ -167,7 +167,7 @@ class Parts {
     const PartOf part_of = step.parts(history);
     for (const OperationRow& operation : history.operations()) {
       const std::optional<Value> part = part_of(operation);
-      part_[operation.invoke] = part ? number(*part) : kStays;
+      part_[operation.invoke] = part ? numbers_.index_of(*part) : kStays;
       if (operation.completed()) part_[operation.complete] = part_[operation.invoke];
     }
     changed_ = numbers_.size();
@@ -175,7 +175,7 @@ class Parts {
       if (!has_list(i)) continue;
       const Value value = history.pool().value(history.value(i));
       if (elements_of(value) == nullptr) continue;
-      for (const Value& element : *elements_of(value)) number(element);
+      for (const Value& element : *elements_of(value)) (void)numbers_.index_of(element);
     }
   }
 
@@ -206,7 +206,7 @@ class Parts {
       op.index = static_cast<std::int64_t>(out.size());
       if (has_list(i) && elements_of(op.value) != nullptr) {
         Value::List elements = *elements_of(op.value);
-        std::erase_if(elements, [&](const Value& element) { return !kept[number(element)]; });
+        std::erase_if(elements, [&](const Value& element) { return !kept[numbers_.index_of(element)]; });
         op.value = std::move(elements);
       }
       ORDEAL_CHECK(out.add(op).ok());
@@ -232,7 +232,6 @@ class Parts {
   static constexpr std::uint32_t kGone = UINT32_MAX;  ///< faults
   static constexpr std::uint32_t kStays = kGone - 1;
 
-  std::uint32_t number(const Value& part) { return numbers_.number(pool_.cell(part).bits); }
   [[nodiscard]] bool has_list(std::uint32_t i) const {
     return part_[i] != kGone && history_.type(i) == OpType::kOk && history_.f_text(i) == lists_;
   }
@@ -240,9 +239,8 @@ class Parts {
   const HistoryTable& history_;
   const std::string_view lists_;
   std::vector<std::uint32_t> part_;  ///< by event
-  ValuePool pool_;                   ///< of the names of parts
-  DenseNumbers numbers_;
-  std::uint32_t changed_ = 0;  ///< so many parts have operations; the others were only read
+  Interner numbers_;                 ///< of the parts, by their names
+  std::uint32_t changed_ = 0;        ///< so many parts have operations; the others were only read
 };
 
 }  // namespace

@@ -1,7 +1,7 @@
 #include "checkers/simple/lock_safety.h"
 
 #include "checkers/simple/fault_times.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/lock_holds.h"
 #include "common/user_text.h"
 
@@ -77,12 +77,9 @@ struct Acceptance {
 
 class LockSafetyRun {
  public:
-  LockSafetyRun(const HistoryTable& history, LockPart part, const std::optional<LockExcuses>& excuses)
-      : history_(history),
-        part_(part),
-        excuses_(excuses),
-        builder_(kLockModels[static_cast<std::size_t>(part)]),
-        locks_(read_locks(history)) {
+  LockSafetyRun(const HistoryTable& history, LockPart part, const std::optional<LockExcuses>& excuses,
+                FindingBuilder& builder)
+      : history_(history), part_(part), excuses_(excuses), builder_(builder), locks_(read_locks(history)) {
     if (!excuses) return;
     hazards_ = fault_times(history);
     std::erase_if(hazards_, [&](const FaultTime& fault) {
@@ -90,8 +87,12 @@ class LockSafetyRun {
     });
   }
 
-  Finding finish() && {
+  std::string judge() && {
+    for (const char* figure : {"holds", "overlaps", "overruns", "tokens-twice", "tokens-out-of-order",
+                               "tokens-gone-back", "updates-lost"})
+      builder_.count(figure, 0);
     for (const auto& [key, lock] : locks_.locks) {
+      builder_.add("holds", std::ssize(lock.holds));
       judge_overlaps(key, lock);
       judge_tokens(key, lock);
     }
@@ -112,9 +113,9 @@ class LockSafetyRun {
   [[nodiscard]] bool asked(LockPart part) const { return part_ == LockPart::kAll || part_ == part; }
   void applies(LockPart part) { parts_[static_cast<std::size_t>(part)].applies = true; }
 
-  void accuse(LockPart part, std::int64_t& figure, Cell key, std::vector<WitnessStep> steps,
+  void accuse(LockPart part, std::string_view figure, Cell key, std::vector<WitnessStep> steps,
               const std::string& why) {
-    ++figure;
+    builder_.add(figure, 1);
     parts_[static_cast<std::size_t>(part)].violated = true;
     if (!asked(part)) return;
     if (excuses_) {
@@ -122,10 +123,8 @@ class LockSafetyRun {
       builder_.add(explained ? "explained" : "unexplained", 1);
       if (explained && excuses_->forgiven) return;
     }
-    Witness witness;
-    witness.key = history_.pool().value(key);
-    witness.stuck = std::move(steps);
-    builder_.accuse(kPartNames[static_cast<std::size_t>(part)], std::move(witness), why);
+    ordeal::accuse(builder_, kPartNames[static_cast<std::size_t>(part)], std::move(steps), why,
+                   history_.pool().value(key));
   }
 
   [[nodiscard]] bool is_explained(LockPart part, const std::vector<WitnessStep>& steps) const {
@@ -166,12 +165,11 @@ class LockSafetyRun {
   void judge_overlaps(Cell key, const LockHistory::Lock& lock) {
     LongestHolds longest;
     for (const LockHold& hold : lock.holds) {
-      ++holds_;
       if (hold.until <= hold.from) continue;
       applies(LockPart::kOverlap);
       const LockHold* const earlier = longest.of_others(hold.process);
       if (earlier != nullptr && hold.from < earlier->until) {
-        accuse(LockPart::kOverlap, overlaps_, key, {hold_step(*earlier), hold_step(hold)},
+        accuse(LockPart::kOverlap, "overlaps", key, {hold_step(*earlier), hold_step(hold)},
                fmt::format("p{} acquired {} {}, while p{} held it", hold.process, the_lock(key),
                            history_.when(hold.acquire.complete), earlier->process));
       }
@@ -191,13 +189,13 @@ class LockSafetyRun {
           {.begin = hold.acquire.invoke, .end = hold.acquire.complete, .token = *token, .number = i});
       const auto [other, fresh] = first.emplace(*token, i);
       if (fresh || hold.renewal) continue;
-      accuse(LockPart::kFencing, tokens_twice_, key, {hold_step(lock.holds[other->second]), hold_step(hold)},
+      accuse(LockPart::kFencing, "tokens-twice", key, {hold_step(lock.holds[other->second]), hold_step(hold)},
              fmt::format("{} issued the token {} twice", the_lock(key), *token));
     }
     for (const auto& [later, earlier] : find_steps_back(tokens, tokens)) {
       const LockHold& before = lock.holds[earlier];
       const LockHold& after = lock.holds[later];
-      accuse(LockPart::kFencing, tokens_out_of_order_, key, {hold_step(before), hold_step(after)},
+      accuse(LockPart::kFencing, "tokens-out-of-order", key, {hold_step(before), hold_step(after)},
              fmt::format("{} requested {} after the token {} had been issued, and got {}", who(after.acquire),
                          the_lock(key), to_text(before.token), to_text(after.token)));
     }
@@ -280,7 +278,7 @@ class LockSafetyRun {
         history_.has_times() ? fmt::format("at {:.3f} s", static_cast<double>(own.over.ns) * 1e-9)
                              : history_.when(own.over.position),
         other.process);
-    accuse(LockPart::kOverrun, overruns_, key,
+    accuse(LockPart::kOverrun, "overruns", key,
            {hold_step(own), hold_step(other), step_of(used.operation, why)}, why);
   }
 
@@ -324,9 +322,8 @@ class LockSafetyRun {
         fmt::format("{} did {} on {} with token {}, and the resource accepted it after one with token {}",
                     who(after.operation), history_.f_text(after.operation.invoke), key_text(key),
                     to_text(after.token), to_text(before.token));
-    accuse(LockPart::kFencing, tokens_gone_back_, key,
-           {step_of(before.operation,
-                    fmt::format("{} sent token {}", who(before.operation), to_text(before.token))),
+    accuse(LockPart::kFencing, "tokens-gone-back", key,
+           {step_by(history_, before.operation, "sent token " + to_text(before.token)),
             step_of(after.operation, why)},
            why);
   }
@@ -355,9 +352,9 @@ class LockSafetyRun {
           "{} read {} on {} and wrote {}, but another update read the same value, so one of them is lost",
           who(used.operation), to_text(pair->front()), key_text(key), to_text(pair->back()));
       const OperationRow& other = first->second->operation;
-      accuse(LockPart::kHarm, updates_lost_, key,
-             {step_of(other, fmt::format("{} read it and wrote {}", who(other),
-                                         to_text(result_of(history_, other).as_list()->back()))),
+      accuse(LockPart::kHarm, "updates-lost", key,
+             {step_by(history_, other,
+                      "read it and wrote " + to_text(result_of(history_, other).as_list()->back())),
               step_of(used.operation, why)},
              why);
     }
@@ -421,12 +418,10 @@ class LockSafetyRun {
     applies(LockPart::kHarm);
     const std::int64_t value = result.is_nil() ? 0 : *result.as_int();
     if (low <= value && value <= high) return;
-    const std::string why =
-        fmt::format("{} read {} on {}, but the accepted updates allow only {}", who(read->operation), value,
-                    key_text(key), low == high ? fmt::format("{}", low) : fmt::format("{} to {}", low, high));
-    accuse(LockPart::kHarm, updates_lost_, key,
-           {step_of(read->operation, why),
-            step_of(last->operation, fmt::format("{} was the last to add to it", who(last->operation)))},
+    const std::string why = fmt::format("{} read {} on {}, but the accepted updates allow only {}",
+                                        who(read->operation), value, key_text(key), range_text(low, high));
+    accuse(LockPart::kHarm, "updates-lost", key,
+           {step_of(read->operation, why), step_by(history_, last->operation, "was the last to add to it")},
            why);
   }
 
@@ -444,7 +439,7 @@ class LockSafetyRun {
                                          plural(failed, "failed release")));
   }
 
-  Finding conclude() && {
+  std::string conclude() && {
     if (part_ == LockPart::kOverlap) name_failed_releases();
     std::vector<std::string_view> judged;
     for (const LockPart part :
@@ -454,13 +449,6 @@ class LockSafetyRun {
       builder_.note(name, state.violated ? "invalid" : (state.applies ? "valid" : "does-not-apply"));
       if (asked(part) && state.applies) judged.push_back(name);
     }
-    builder_.count("holds", holds_);
-    builder_.count("overlaps", overlaps_);
-    builder_.count("overruns", overruns_);
-    builder_.count("tokens-twice", tokens_twice_);
-    builder_.count("tokens-out-of-order", tokens_out_of_order_);
-    builder_.count("tokens-gone-back", tokens_gone_back_);
-    builder_.count("updates-lost", updates_lost_);
     if (judged.empty() && !locks_.problem)
       builder_.give_up("the history has no operations that this model applies to: nothing was checked");
     const std::int64_t explained = builder_.figure("explained");
@@ -469,9 +457,9 @@ class LockSafetyRun {
           "violations-excused",
           fmt::format("{} while faults were active. Full fencing excuses the {} violations that they explain",
                       fmt::join(judged, ", "), explained));
-    return std::move(builder_).finish(fmt::format(
-        "{} lock acquisitions; no violation of {}{}", holds_, fmt::join(judged, ", "),
-        explained == 0 ? std::string() : fmt::format(" except {} that faults explain", explained)));
+    return fmt::format(
+        "{} lock acquisitions; no violation of {}{}", builder_.figure("holds"), fmt::join(judged, ", "),
+        explained == 0 ? std::string() : fmt::format(" except {} that faults explain", explained));
   }
 
   struct Part {
@@ -482,44 +470,29 @@ class LockSafetyRun {
   const HistoryTable& history_;
   const LockPart part_;
   const std::optional<LockExcuses>& excuses_;
-  FindingBuilder builder_;
+  FindingBuilder& builder_;
   LockHistory locks_;
   std::vector<FaultTime> hazards_;                     ///< the faults that may explain a violation
   std::map<Cell, std::vector<LongestHolds>> longest_;  ///< by lock
   std::array<Part, kPartNames.size()> parts_;
-  std::int64_t holds_ = 0;
-  std::int64_t overlaps_ = 0;
-  std::int64_t overruns_ = 0;
-  std::int64_t tokens_twice_ = 0;
-  std::int64_t tokens_out_of_order_ = 0;
-  std::int64_t tokens_gone_back_ = 0;
-  std::int64_t updates_lost_ = 0;
 };
 
-class LockSafety final : public Checker {
- public:
-  LockSafety(LockPart part, std::optional<LockExcuses> excuses) : part_(part), excuses_(std::move(excuses)) {}
-
-  [[nodiscard]] std::string_view name() const override {
-    return kLockModels[static_cast<std::size_t>(part_)];
-  }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    return LockSafetyRun(history, part_, excuses_).finish();
-  }
-
- private:
-  const LockPart part_;
-  const std::optional<LockExcuses> excuses_;
-};
+std::unique_ptr<Checker> make_lock_checker(LockPart part, std::optional<LockExcuses> excuses) {
+  auto judge = [part, excuses = std::move(excuses)](const HistoryTable& history, const Budget&,
+                                                    FindingBuilder& builder) {
+    return LockSafetyRun(history, part, excuses, builder).judge();
+  };
+  return make_judging_checker(kLockModels[static_cast<std::size_t>(part)], std::move(judge));
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_lock_safety_checker(LockPart part) {
-  return std::make_unique<LockSafety>(part, std::nullopt);
+  return make_lock_checker(part, std::nullopt);
 }
 
 std::unique_ptr<Checker> make_excusing_lock_checker(LockPart part, LockExcuses excuses) {
-  return std::make_unique<LockSafety>(part, std::move(excuses));
+  return make_lock_checker(part, std::move(excuses));
 }
 
 }  // namespace ordeal

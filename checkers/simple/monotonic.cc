@@ -1,6 +1,6 @@
 #include "checkers/simple/monotonic.h"
 
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 
 #include <fmt/format.h>
 
@@ -109,72 +109,62 @@ struct Answer {
   Timestamp timestamp;
 };
 
-class Monotonic final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "monotonic-timestamps"; }
+void accuse_backwards(const HistoryTable& history, const Answer& before, const Answer& after,
+                      FindingBuilder& builder) {
+  const std::string earlier = to_text(result_of(history, before.operation));
+  const std::string later = fmt::format("{} got {}", who_and_when(history, after.operation),
+                                        to_text(result_of(history, after.operation)));
+  accuse(builder, "backwards",
+         {step_by(history, before.operation, "got " + earlier),
+          step_of(after.operation, later + ", though it was invoked later")},
+         fmt::format("{}, but {} had been returned before it was invoked", later, earlier));
+}
 
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure : {"backwards", "timestamps", "compared"}) builder.count(figure, 0);
-    judge_keys(history, budget, {"generate", "read"}, builder,
-               [&](const auto& operations) { judge(history, operations, builder); });
-    if (builder.figure("compared") == 0)
-      builder.give_up("no timestamp was requested after another had been returned: nothing was checked");
-    return std::move(builder).finish(
-        fmt::format("{} timestamps, each larger than all before it", builder.figure("timestamps")));
-  }
-
- private:
-  static void judge(const HistoryTable& history, const std::vector<OperationRow>& operations,
-                    FindingBuilder& builder) {
-    std::vector<Answer> by_end;
-    for (const OperationRow& operation : operations) {
-      if (outcome_of(history, operation) != OpType::kOk) continue;
-      std::optional<Timestamp> timestamp = as_timestamp(result_of(history, operation));
-      if (!timestamp || (!by_end.empty() && by_end.front().timestamp.form != timestamp->form)) {
-        return builder.give_up(fmt::format(
-            "operation {} got {}, which {}", history.number(operation.invoke),
-            to_text(result_of(history, operation)),
-            timestamp
-                ? "has another form than the timestamps before it"
-                : "is not a non-negative number, a date such as 2026-03-01T12:00:00Z, or a list of these"));
-      }
-      by_end.push_back({.operation = operation, .timestamp = *std::move(timestamp)});
+void judge_oracle(const HistoryTable& history, const std::vector<OperationRow>& operations,
+                  FindingBuilder& builder) {
+  std::vector<Answer> by_end;
+  for (const OperationRow& operation : operations) {
+    if (outcome_of(history, operation) != OpType::kOk) continue;
+    std::optional<Timestamp> timestamp = as_timestamp(result_of(history, operation));
+    if (!timestamp || (!by_end.empty() && by_end.front().timestamp.form != timestamp->form)) {
+      return builder.give_up(fmt::format(
+          "operation {} got {}, which {}", history.number(operation.invoke),
+          to_text(result_of(history, operation)),
+          timestamp
+              ? "has another form than the timestamps before it"
+              : "is not a non-negative number, a date such as 2026-03-01T12:00:00Z, or a list of these"));
     }
-    builder.add("timestamps", static_cast<std::int64_t>(by_end.size()));
-    const std::vector<Answer> by_begin = by_end;
-    std::ranges::sort(by_end, {}, [](const Answer& answer) { return answer.operation.complete; });
-    auto next = by_end.begin();
-    const Answer* largest = nullptr;  // of those that were over
-    for (const Answer& answer : by_begin) {
-      for (; next->operation.complete < answer.operation.invoke; ++next) {
-        if (largest == nullptr || next->timestamp.parts > largest->timestamp.parts) largest = &*next;
-      }
-      if (largest == nullptr) continue;
-      builder.add("compared", 1);
-      if (answer.timestamp.parts <= largest->timestamp.parts) accuse(history, *largest, answer, builder);
+    by_end.push_back({.operation = operation, .timestamp = *std::move(timestamp)});
+  }
+  builder.add("timestamps", static_cast<std::int64_t>(by_end.size()));
+  const std::vector<Answer> by_begin = by_end;
+  std::ranges::sort(by_end, {}, [](const Answer& answer) { return answer.operation.complete; });
+  auto next = by_end.begin();
+  const Answer* largest = nullptr;  // of those that were over
+  for (const Answer& answer : by_begin) {
+    for (; next->operation.complete < answer.operation.invoke; ++next) {
+      if (largest == nullptr || next->timestamp.parts > largest->timestamp.parts) largest = &*next;
     }
+    if (largest == nullptr) continue;
+    builder.add("compared", 1);
+    if (answer.timestamp.parts <= largest->timestamp.parts)
+      accuse_backwards(history, *largest, answer, builder);
   }
+}
 
-  static void accuse(const HistoryTable& history, const Answer& before, const Answer& after,
-                     FindingBuilder& builder) {
-    const auto told = [&](const Answer& answer) {
-      return fmt::format("{} got {}", who_and_when(history, answer.operation),
-                         to_text(result_of(history, answer.operation)));
-    };
-    Witness witness;
-    witness.stuck = {step_of(before.operation, told(before)),
-                     step_of(after.operation, told(after) + ", though it was invoked later")};
-    builder.accuse("backwards", std::move(witness),
-                   fmt::format("{}, but {} had been returned before it was invoked", told(after),
-                               to_text(result_of(history, before.operation))));
-  }
-};
+std::string judge_timestamps(const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
+  for (const char* figure : {"backwards", "timestamps", "compared"}) builder.count(figure, 0);
+  judge_keys(history, budget, {"generate", "read"}, builder,
+             [&](const auto& operations) { judge_oracle(history, operations, builder); });
+  if (builder.figure("compared") == 0)
+    builder.give_up("no timestamp was requested after another had been returned: nothing was checked");
+  return fmt::format("{} timestamps, each larger than all before it", builder.figure("timestamps"));
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_monotonic_checker() {
-  return std::make_unique<Monotonic>();
+  return make_judging_checker("monotonic-timestamps", judge_timestamps);
 }
 
 }  // namespace ordeal

@@ -15,21 +15,21 @@ std::vector<RecoveryProbe> recovery_probes(const HistoryTable& history) {
     if (history.f(i) != *name || history.process(i) != kNemesisProcess) continue;
     const Value value = history.pool().value(history.value(i));
     const Value number = value.find("probe") == nullptr ? Value() : *value.find("probe");
-    const auto text = [&](std::string_view member) {
-      const Value* found = value.find(member);
-      return found != nullptr && found->as_string() != nullptr ? *found->as_string() : std::string();
-    };
+    const std::string node = detail_text(value, "node");
     if (history.type(i) == OpType::kInvoke) {
       open[number] = probes.size();
-      probes.push_back(
-          {{i, OperationRow::kOpen}, text("f"), text("node"), "", value.find(kExaminerMark) != nullptr});
+      probes.push_back({{i, OperationRow::kOpen},
+                        detail_text(value, "f"),
+                        node,
+                        "",
+                        value.find(kExaminerMark) != nullptr});
       if (const Value* key = value.find("key")) probes.back().key = to_text(*key);
       probes.back().nodes = detail_number(value, "nodes");
     } else if (const auto ended = open.extract(number)) {
-      probes[ended.mapped()].row.complete = i;
-      probes[ended.mapped()].told = text("error");
-      if (probes[ended.mapped()].nodes > 0 && !text("node").empty())
-        probes[ended.mapped()].node = text("node");
+      RecoveryProbe& probe = probes[ended.mapped()];
+      probe.row.complete = i;
+      probe.told = detail_text(value, "error");
+      if (probe.nodes > 0 && !node.empty()) probe.node = node;
     }
   }
   return probes;

@@ -1,8 +1,8 @@
 #include "checkers/simple/queue.h"
 
-#include "checkers/dense_numbers.h"
 #include "checkers/elements.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
+#include "checkers/transactions/interner.h"
 
 #include <fmt/format.h>
 
@@ -77,13 +77,11 @@ class TotalQueueRun {
 
  private:
   QueueItem& item(const Value& value) {
-    const std::uint32_t number = numbers_.number(pool_.cell(value).bits);
+    const std::uint32_t number = values_.index_of(value);
     if (number == items_.size()) items_.emplace_back();
     return items_[number];
   }
-  [[nodiscard]] std::string text(std::uint32_t number) const {
-    return to_text(pool_.value(Cell{numbers_.word(number)}));
-  }
+  [[nodiscard]] std::string text(std::uint32_t number) const { return to_text(values_.value(number)); }
 
   void take(const OperationRow& operation) {
     const std::string& f = history_.f_text(operation.invoke);
@@ -172,22 +170,16 @@ class TotalQueueRun {
 
   void accuse(std::string_view name, std::uint32_t number, const std::string& why) {
     const QueueItem& item = items_[number];
-    Witness witness;
+    std::vector<WitnessStep> steps;
     if (item.enqueue) {
       const bool failed = outcome_of(history_, *item.enqueue) == OpType::kFail;
-      witness.stuck.push_back(
-          step_of(*item.enqueue, fmt::format("{} {} {}", who_and_when(history_, *item.enqueue),
-                                             failed ? "failed to enqueue" : "enqueued", text(number))));
+      steps.push_back(
+          step_by(history_, *item.enqueue, (failed ? "failed to enqueue " : "enqueued ") + text(number)));
     }
-    if (item.dequeue) {
-      witness.stuck.push_back(step_of(
-          *item.dequeue, fmt::format("{} dequeued {}", who_and_when(history_, *item.dequeue), text(number))));
-    }
-    if (item.again && name == "duplicated") {
-      witness.stuck.push_back(
-          step_of(*item.again, fmt::format("{} dequeued it too", who_and_when(history_, *item.again))));
-    }
-    builder_.accuse(name, std::move(witness), why);
+    if (item.dequeue) steps.push_back(step_by(history_, *item.dequeue, "dequeued " + text(number)));
+    if (item.again && name == "duplicated")
+      steps.push_back(step_by(history_, *item.again, "dequeued it too"));
+    ordeal::accuse(builder_, name, std::move(steps), why);
   }
 
   void give_up(const std::string& why) {
@@ -200,51 +192,39 @@ class TotalQueueRun {
   FindingBuilder& builder_;
   std::string& duplicate_;
   std::uint32_t empty_ = 0;  ///< position where the last dequeue began that found nothing
-  ValuePool pool_;
-  DenseNumbers numbers_;
+  Interner values_;
   std::vector<QueueItem> items_;
   std::vector<OperationRow> takers_;  ///< dequeues of unknown outcome
   std::optional<std::string> problem_;
 };
 
-class TotalQueue final : public Checker {
- public:
-  TotalQueue(Deliveries deliveries, MissingValues missing) : deliveries_(deliveries), missing_(missing) {}
-
-  [[nodiscard]] std::string_view name() const override {
-    if (missing_ == MissingValues::kLostWhenEmpty) return "emptied-queue";
-    return deliveries_ == Deliveries::kOnce ? "exactly-once-queue" : "total-queue";
-  }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure : {"lost", "unexpected", "duplicated", "enqueued", "dequeued"})
-      builder.count(figure, 0);
-    std::string duplicate;
-    judge_keys(history, budget, {"enqueue", "dequeue", "drain"}, builder, [&](const auto& operations) {
-      TotalQueueRun(history, deliveries_, missing_, builder, duplicate).judge(operations);
-    });
-    const std::int64_t enqueued = builder.figure("enqueued");
-    const std::int64_t dequeued = builder.figure("dequeued");
-    if (enqueued + dequeued == 0) builder.give_up("no enqueue or dequeue succeeded: nothing was checked");
-    const std::int64_t duplicated = builder.figure("duplicated");
-    const std::string twice = duplicated == 0 ? std::string()
-                                              : fmt::format(
-                                                    "; {} were dequeued more than once, which at-least-once "
-                                                    "delivery allows and exactly-once-queue does not: {}",
-                                                    duplicated, duplicate);
-    return std::move(builder).finish(
-        fmt::format("{} definitely enqueued, {} dequeued, none lost{}", enqueued, dequeued, twice));
-  }
-
- private:
-  const Deliveries deliveries_;
-  const MissingValues missing_;
-};
+std::string judge_queues(Deliveries deliveries, MissingValues missing, const HistoryTable& history,
+                         const Budget& budget, FindingBuilder& builder) {
+  for (const char* figure : {"lost", "unexpected", "duplicated", "enqueued", "dequeued"})
+    builder.count(figure, 0);
+  std::string duplicate;
+  judge_keys(history, budget, {"enqueue", "dequeue", "drain"}, builder, [&](const auto& operations) {
+    TotalQueueRun(history, deliveries, missing, builder, duplicate).judge(operations);
+  });
+  const std::int64_t enqueued = builder.figure("enqueued");
+  const std::int64_t dequeued = builder.figure("dequeued");
+  if (enqueued + dequeued == 0) builder.give_up("no enqueue or dequeue succeeded: nothing was checked");
+  const std::int64_t duplicated = builder.figure("duplicated");
+  const std::string twice = duplicated == 0 ? std::string()
+                                            : fmt::format(
+                                                  "; {} were dequeued more than once, which at-least-once "
+                                                  "delivery allows and exactly-once-queue does not: {}",
+                                                  duplicated, duplicate);
+  return fmt::format("{} definitely enqueued, {} dequeued, none lost{}", enqueued, dequeued, twice);
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_total_queue_checker(Deliveries deliveries, MissingValues missing) {
-  return std::make_unique<TotalQueue>(deliveries, missing);
+  const char* name = missing == MissingValues::kLostWhenEmpty ? "emptied-queue"
+                     : deliveries == Deliveries::kOnce        ? "exactly-once-queue"
+                                                              : "total-queue";
+  return make_judging_checker(name, std::bind_front(judge_queues, deliveries, missing));
 }
 
 }  // namespace ordeal

@@ -1,11 +1,11 @@
 #include "checkers/simple/set_full.h"
 
-#include "checkers/dense_numbers.h"
 #include "checkers/elements.h"
 #include "checkers/final_reads.h"
 #include "checkers/lost_writes.h"
 #include "checkers/simple/convergence.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
+#include "checkers/transactions/interner.h"
 
 #include <fmt/format.h>
 
@@ -74,13 +74,11 @@ class SetFullRun {
   };
 
   std::uint32_t number(const Value& value) {
-    const std::uint32_t number = numbers_.number(pool_.cell(value).bits);
+    const std::uint32_t number = values_.index_of(value);
     if (number == elements_.size()) elements_.emplace_back();
     return number;
   }
-  [[nodiscard]] std::string text(std::uint32_t element) const {
-    return to_text(pool_.value(Cell{numbers_.word(element)}));
-  }
+  [[nodiscard]] std::string text(std::uint32_t element) const { return to_text(values_.value(element)); }
 
   void take(const OperationRow& operation) {
     const std::string& f = history_.f_text(operation.invoke);
@@ -119,9 +117,8 @@ class SetFullRun {
     std::sort(read.elements.begin(), read.elements.end());
     const auto twice = std::adjacent_find(read.elements.begin(), read.elements.end());
     if (twice != read.elements.end()) {
-      const std::string why =
-          fmt::format("{} read {} more than once", who_and_when(history_, operation), text(*twice));
-      accuse("duplicated", {step_of(operation, why)}, why);
+      accuse_one(builder_, "duplicated", operation,
+                 fmt::format("{} read {} more than once", who_and_when(history_, operation), text(*twice)));
     }
     read.elements.erase(std::unique(read.elements.begin(), read.elements.end()), read.elements.end());
     reads_.push_back(std::move(read));
@@ -194,11 +191,9 @@ class SetFullRun {
       const OperationRow& present = reads_[element.last_present].operation;
       const std::string why = fmt::format("{} still lacked {} in its last final read, {}", last.reader,
                                           text(number), history_.when(operation.invoke));
-      std::vector<WitnessStep> steps = {
-          step_of(operation, why),
-          step_of(present, fmt::format("{} read it", who_and_when(history_, present)))};
+      std::vector<WitnessStep> steps = {step_of(operation, why), step_by(history_, present, "read it")};
       steps.back().bystander = true;
-      return accuse("diverged", std::move(steps), why);
+      return accuse(builder_, "diverged", std::move(steps), why);
     }
   }
 
@@ -214,7 +209,7 @@ class SetFullRun {
         ReplicaLoss& replica = losses_.replicas[node];
         ++replica.acknowledged;
         if (!std::ranges::binary_search(read->elements, number))
-          replica.add_missing(key, pool_.value(Cell{numbers_.word(number)}));
+          replica.add_missing(key, values_.value(number));
       }
     }
   }
@@ -227,12 +222,6 @@ class SetFullRun {
     return static_cast<std::uint32_t>(first - reads_.begin());
   }
 
-  void accuse(std::string_view name, std::vector<WitnessStep> steps, const std::string& why) {
-    Witness witness;
-    witness.stuck = std::move(steps);
-    builder_.accuse(name, std::move(witness), why);
-  }
-
   void accuse_unexpected(std::uint32_t number) {
     const Element& element = elements_[number];
     const OperationRow& reader = reads_[element.first_present].operation;
@@ -242,11 +231,8 @@ class SetFullRun {
                                                          : "which was never added");
     std::vector<WitnessStep> steps = {step_of(reader, why)};
     const std::optional<OperationRow>& add = element.add ? element.add : element.failed;
-    if (add) {
-      steps.push_back(step_of(*add, fmt::format("{} {}", who_and_when(history_, *add),
-                                                element.add ? "added it later" : "failed to add it")));
-    }
-    accuse("unexpected", std::move(steps), why);
+    if (add) steps.push_back(step_by(history_, *add, element.add ? "added it later" : "failed to add it"));
+    accuse(builder_, "unexpected", std::move(steps), why);
   }
 
   void accuse_absence(std::uint32_t number, std::uint32_t absent, std::string_view name) {
@@ -264,17 +250,13 @@ class SetFullRun {
     const std::string why = fmt::format(
         "{} did not read {}, which had been in the set{}{}", who_and_when(history_, reader), text(number),
         since, name == "lost" ? ", and no later read returned it" : "; a later read returned it");
-    std::vector<WitnessStep> steps = {
-        step_of(reader, why),
-        step_of(*element.add, fmt::format("{} added it", who_and_when(history_, *element.add)))};
+    std::vector<WitnessStep> steps = {step_of(reader, why), step_by(history_, *element.add, "added it")};
     if (element.last_present != kNowhere) {
-      const OperationRow& present = reads_[element.last_present].operation;
-      steps.push_back(
-          step_of(present, fmt::format("{} was the last to read it", who_and_when(history_, present))));
+      steps.push_back(step_by(history_, reads_[element.last_present].operation, "was the last to read it"));
       // That read is right, and may come long after the stale one showed the violation.
       steps.back().bystander = name == "stale";
     }
-    accuse(name, std::move(steps), why);
+    accuse(builder_, name, std::move(steps), why);
   }
 
   const HistoryTable& history_;
@@ -282,8 +264,7 @@ class SetFullRun {
   FindingBuilder& builder_;
   std::vector<std::int64_t>& latencies_;  ///< gets one for each element that stayed
   SetLosses& losses_;
-  ValuePool pool_;        ///< of elements
-  DenseNumbers numbers_;  ///< of elements
+  Interner values_;  ///< of elements
   std::vector<Element> elements_;
   std::vector<Read> reads_;
   std::vector<std::uint32_t> stale_elements_;  ///< missing from a read, and there again later
@@ -305,52 +286,42 @@ Value stable_quantiles(std::vector<std::int64_t> latencies) {
   return Value::Map{{"0", at(0)}, {"0.5", at(50)}, {"0.95", at(95)}, {"0.99", at(99)}, {"1", at(100)}};
 }
 
-class SetFull final : public Checker {
- public:
-  explicit SetFull(StaleReads stale) : stale_(stale) {}
-
-  [[nodiscard]] std::string_view name() const override {
-    return stale_ != StaleReads::kForbidden ? "set-full" : "set-full-linearizable";
-  }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    FindingBuilder builder(name());
-    for (const char* figure :
-         {"lost", "stale", "unexpected", "duplicated", "attempted", "stable", "never-read"})
-      builder.count(figure, 0);
-    std::vector<std::int64_t> latencies;
-    SetLosses losses;
-    FinalReads finals = stale_ == StaleReads::kAllowedUntilFinal ? find_final_reads(history) : FinalReads();
-    const bool finals_failed = have_all_final_reads_failed(history);
-    judge_keys(history, budget, {"add", "write", "read", "broadcast"}, builder, [&](const auto& operations) {
-      SetFullRun(history, stale_, builder, latencies, losses)
-          .judge(operations, finals[history.key(operations.front().invoke)], finals_failed);
-    });
-    if (stale_ != StaleReads::kForbidden && !latencies.empty())
-      builder.note("stable-latencies", stable_quantiles(std::move(latencies)));
-    if (builder.figure("stable") + builder.figure("stale") == 0)
-      builder.give_up("no read began after an element was known to be in the set: nothing was checked");
-    if (const std::int64_t unread = builder.figure("never-read"); unread > 0)
-      builder.leave_unchecked(
-          "elements-unread",
-          fmt::format(
-              "whether {} of the elements stayed in the set, because no read began after they were added",
-              unread));
-    const std::int64_t lost = builder.figure("lost");
-    const std::string valid_why = fmt::format("{} elements, none lost", builder.figure("attempted"));
-    Finding finding = std::move(builder).finish(valid_why);
-    if (finding.verdict == Verdict::kInvalid)
-      set_lost_writes({losses.acknowledged, lost, name_replicas(std::move(losses.replicas))}, finding);
-    return finding;
-  }
-
- private:
-  const StaleReads stale_;
-};
+Finding check_sets(const char* name, StaleReads stale, const HistoryTable& history, const Budget& budget) {
+  FindingBuilder builder(name);
+  for (const char* figure :
+       {"lost", "stale", "unexpected", "duplicated", "attempted", "stable", "never-read"})
+    builder.count(figure, 0);
+  std::vector<std::int64_t> latencies;
+  SetLosses losses;
+  FinalReads finals = stale == StaleReads::kAllowedUntilFinal ? find_final_reads(history) : FinalReads();
+  const bool finals_failed = have_all_final_reads_failed(history);
+  judge_keys(history, budget, {"add", "write", "read", "broadcast"}, builder, [&](const auto& operations) {
+    SetFullRun(history, stale, builder, latencies, losses)
+        .judge(operations, finals[history.key(operations.front().invoke)], finals_failed);
+  });
+  if (stale != StaleReads::kForbidden && !latencies.empty())
+    builder.note("stable-latencies", stable_quantiles(std::move(latencies)));
+  if (builder.figure("stable") + builder.figure("stale") == 0)
+    builder.give_up("no read began after an element was known to be in the set: nothing was checked");
+  if (const std::int64_t unread = builder.figure("never-read"); unread > 0)
+    builder.leave_unchecked(
+        "elements-unread",
+        fmt::format(
+            "whether {} of the elements stayed in the set, because no read began after they were added",
+            unread));
+  const std::int64_t lost = builder.figure("lost");
+  const std::string valid_why = fmt::format("{} elements, none lost", builder.figure("attempted"));
+  Finding finding = std::move(builder).finish(valid_why);
+  if (finding.verdict == Verdict::kInvalid)
+    set_lost_writes({losses.acknowledged, lost, name_replicas(std::move(losses.replicas))}, finding);
+  return finding;
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_set_full_checker(StaleReads stale) {
-  return std::make_unique<SetFull>(stale);
+  const char* name = stale != StaleReads::kForbidden ? "set-full" : "set-full-linearizable";
+  return make_checker(name, std::bind_front(check_sets, name, stale));
 }
 
 }  // namespace ordeal
