@@ -11,14 +11,6 @@ constexpr const char* kBank = "bank";
 
 }  // namespace
 
-const WorkloadKind& bank_kind() {
-  static const WorkloadKind kind = IntegerKind<BankWorkload>::make(
-      "bank", "transfers between accounts; every read must show the same total and no negative balance",
-      "read [ACCOUNTS] -> [balances], initially 100; transfer {from, to, amount}, which fails if a balance "
-      "would become negative");
-  return kind;
-}
-
 Op BankWorkload::read(ProcessId process, const char* bank) const {
   Value::List accounts;
   for (std::uint32_t i = 0; i < options_.accounts; ++i) accounts.emplace_back(std::int64_t{i});

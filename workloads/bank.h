@@ -49,6 +49,4 @@ class BankWorkload : public Workload {
   int final_reads_ = 0;
 };
 
-[[nodiscard]] const WorkloadKind& bank_kind();
-
 }  // namespace ordeal

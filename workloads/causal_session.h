@@ -16,6 +16,4 @@ class CausalSessionWorkload : public RwRegisterWorkload {
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 };
 
-[[nodiscard]] const WorkloadKind& causal_session_kind();
-
 }  // namespace ordeal

@@ -15,7 +15,7 @@
 
 namespace ordeal {
 
-class CounterWorkload : public Workload {
+class CounterWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 4;  ///< counters in use at a time
@@ -26,21 +26,13 @@ class CounterWorkload : public Workload {
       IntegerOption<Options>{"keys", &Options::keys, 1, 1024},
       IntegerOption<Options>{"additions_per_key", &Options::additions_per_key, 1, 1'000'000}};
 
-  explicit CounterWorkload(const Options& options) : keys_("c", options.keys, options.additions_per_key) {}
+  explicit CounterWorkload(const Options& options)
+      : PooledWorkload("c", options.keys, options.additions_per_key) {}
 
   [[nodiscard]] std::string_view name() const override { return "counter"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
-  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] std::optional<Op> change_of(const Value& key) override { return make_op({}, "add", key, 1); }
-  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
-
- private:
-  KeyPool keys_;
 };
-
-[[nodiscard]] const WorkloadKind& counter_kind();
 
 }  // namespace ordeal

@@ -9,13 +9,6 @@ constexpr std::int64_t kChangeMax = 9;
 
 }  // namespace
 
-const WorkloadKind& crdt_counter_kind() {
-  static const WorkloadKind kind = IntegerKind<CrdtCounterWorkload>::make(
-      "crdt-counter", "counters that must converge to the same sum on all nodes",
-      "add NUMBER, which may be negative; read -> the sum, initially 0");
-  return kind;
-}
-
 std::optional<Op> CrdtCounterWorkload::next(Rng& rng, ProcessId process) {
   const std::size_t place = keys_.draw(rng);
   if (rng.chance(1, 2)) return make_op(process, "read", keys_.name(place));
@@ -34,11 +27,6 @@ void CrdtCounterWorkload::completed(const Op& invoke, const Op& completion) {
 bool CrdtCounterWorkload::is_behind(const Op& answer) const {
   const auto sum = sums_.find(answer.key);
   return sum != sums_.end() && sum->second.excludes(answer.value.is_nil() ? Value(0) : answer.value);
-}
-
-std::optional<Op> CrdtCounterWorkload::next_final(Rng& rng, ProcessId process) {
-  const auto key = keys_.next_final(rng);
-  return key ? std::optional(make_op(process, "read", *key)) : std::nullopt;
 }
 
 std::vector<std::unique_ptr<Checker>> CrdtCounterWorkload::checkers() const {

@@ -17,7 +17,7 @@
 
 namespace ordeal {
 
-class CrdtCounterWorkload : public Workload {
+class CrdtCounterWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 4;  ///< counters in use at a time; from every second one something is taken, too
@@ -29,23 +29,17 @@ class CrdtCounterWorkload : public Workload {
       IntegerOption<Options>{"additions_per_key", &Options::additions_per_key, 1, 1'000'000}};
 
   explicit CrdtCounterWorkload(const Options& options)
-      : keys_("n", options.keys, options.additions_per_key) {}
+      : PooledWorkload("n", options.keys, options.additions_per_key) {}
 
   [[nodiscard]] std::string_view name() const override { return "crdt-counter"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
   void completed(const Op& invoke, const Op& completion) override;
-  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] bool compares_final_reads() const override { return true; }
   [[nodiscard]] bool is_behind(const Op& answer) const override;
-  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
-  KeyPool keys_;
   std::map<Value, SumBounds> sums_;  ///< by key
 };
-
-[[nodiscard]] const WorkloadKind& crdt_counter_kind();
 
 }  // namespace ordeal

@@ -4,14 +4,8 @@
 
 namespace ordeal {
 
-const WorkloadKind& crdt_map_kind() {
-  static const WorkloadKind kind = IntegerKind<CrdtMapWorkload>::make(
-      "crdt-map", "maps that must converge on all nodes without losing a field",
-      "add FIELD, which updates it; remove FIELD; read [FIELD, ...] -> [the fields that exist]");
-  return kind;
-}
-
-CrdtMapWorkload::CrdtMapWorkload(const Options& options) : keys_("m", options.keys, 2 * options.fields) {
+CrdtMapWorkload::CrdtMapWorkload(const Options& options)
+    : PooledWorkload("m", options.keys, 2 * options.fields) {
   for (std::int64_t field = 0; field < options.fields; ++field) fields_.emplace_back(field);
 }
 

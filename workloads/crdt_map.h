@@ -15,7 +15,7 @@
 
 namespace ordeal {
 
-class CrdtMapWorkload : public Workload {
+class CrdtMapWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 4;  ///< maps in use at a time
@@ -30,19 +30,13 @@ class CrdtMapWorkload : public Workload {
 
   [[nodiscard]] std::string_view name() const override { return "crdt-map"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] Op probe() const override { return make_op({}, "read", kProbeKey, fields_); }
   [[nodiscard]] bool compares_final_reads() const override { return true; }
-  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
-  KeyPool keys_;
   Value::List fields_;
 };
-
-[[nodiscard]] const WorkloadKind& crdt_map_kind();
 
 }  // namespace ordeal

@@ -20,7 +20,7 @@ namespace ordeal {
 enum class RegisterPromise : std::uint8_t { kCausal, kConvergence };
 
 template <RegisterPromise kPromise>
-class CrdtRegisterWorkload : public Workload {
+class CrdtRegisterWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 8;             ///< in use at a time
@@ -30,25 +30,18 @@ class CrdtRegisterWorkload : public Workload {
       IntegerOption<Options>{"keys", &Options::keys, 1, 1024},
       IntegerOption<Options>{"writes_per_key", &Options::writes_per_key, 1, 10'000}};
 
-  explicit CrdtRegisterWorkload(const Options& options) : keys_("x", options.keys, options.writes_per_key) {}
+  explicit CrdtRegisterWorkload(const Options& options)
+      : PooledWorkload("x", options.keys, options.writes_per_key) {}
 
   [[nodiscard]] std::string_view name() const override {
     return kPromise == RegisterPromise::kCausal ? "causal-register" : "crdt-register";
   }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
-  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] bool compares_final_reads() const override { return true; }
-  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
-  KeyPool keys_;
   std::int64_t last_value_ = 0;
 };
-
-[[nodiscard]] const WorkloadKind& causal_register_kind();
-[[nodiscard]] const WorkloadKind& crdt_register_kind();
 
 }  // namespace ordeal

@@ -6,13 +6,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& crdt_set_kind() {
-  static const WorkloadKind kind = IntegerKind<CrdtSetWorkload>::make(
-      "crdt-set", "sets that must converge on all nodes without losing an element",
-      "add NUMBER; remove NUMBER; read -> [all numbers], initially []");
-  return kind;
-}
-
 std::optional<Op> CrdtSetWorkload::next(Rng& rng, ProcessId process) {
   const std::size_t place = keys_.draw(rng);
   const std::string name = keys_.name(place);
@@ -43,11 +36,6 @@ void CrdtSetWorkload::completed(const Op& invoke, const Op& completion) {
   for (const Value& element : *elements) {
     if (const std::int64_t* number = element.as_int()) added->second.push_back(*number);
   }
-}
-
-std::optional<Op> CrdtSetWorkload::next_final(Rng& rng, ProcessId process) {
-  const auto key = keys_.next_final(rng);
-  return key ? std::optional(make_op(process, "read", *key)) : std::nullopt;
 }
 
 std::vector<std::unique_ptr<Checker>> CrdtSetWorkload::checkers() const {

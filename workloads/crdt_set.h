@@ -17,7 +17,7 @@
 
 namespace ordeal {
 
-class CrdtSetWorkload : public Workload {
+class CrdtSetWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 4;                ///< sets in use at a time
@@ -30,24 +30,18 @@ class CrdtSetWorkload : public Workload {
       IntegerOption<Options>{"size", &Options::size, 0, 10'000}};
 
   explicit CrdtSetWorkload(const Options& options)
-      : keys_("e", options.keys, options.elements_per_key), size_(options.size) {}
+      : PooledWorkload("e", options.keys, options.elements_per_key), size_(options.size) {}
 
   [[nodiscard]] std::string_view name() const override { return "crdt-set"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
   void completed(const Op& invoke, const Op& completion) override;
-  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] bool compares_final_reads() const override { return true; }
-  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
-  KeyPool keys_;
   std::uint32_t size_;
   std::int64_t last_element_ = 0;
   std::map<std::string, std::vector<std::int64_t>> added_;  ///< and not yet asked to be removed
 };
-
-[[nodiscard]] const WorkloadKind& crdt_set_kind();
 
 }  // namespace ordeal

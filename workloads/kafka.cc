@@ -16,13 +16,6 @@ const Value::List* records_of(const Op& answer) {
 
 }  // namespace
 
-const WorkloadKind& kafka_kind() {
-  static const WorkloadKind kind = IntegerKind<KafkaWorkload>::make_external(
-      "kafka", "logs of an external system, which must not lose, repeat or reorder a message",
-      "assign KEYS; send [[send KEY VALUE]] -> its offset; poll [[poll]] -> new records by key; ping");
-  return kind;
-}
-
 Value KafkaWorkload::draw_step(Rng& rng) {
   if (rng.chance(1, 2)) return Value::List(1, Value("poll"));
   return Value::List{"send", keys_.use(keys_.draw(rng)), ++last_message_};

@@ -14,7 +14,7 @@
 
 namespace ordeal {
 
-class KafkaWorkload : public Workload {
+class KafkaWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 4;  ///< in use at a time
@@ -29,14 +29,13 @@ class KafkaWorkload : public Workload {
       IntegerOption<Options>{"subscriptions", &Options::subscriptions, 0, 100}};
 
   explicit KafkaWorkload(const Options& options)
-      : options_(options), keys_("k", options.keys, options.messages_per_key) {}
+      : PooledWorkload("k", options.keys, options.messages_per_key), options_(options) {}
 
   [[nodiscard]] std::string_view name() const override { return "kafka"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
   void completed(const Op& invoke, const Op& completion) override;
   [[nodiscard]] bool follows_clients() const override { return true; }
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] bool compares_final_reads() const override { return true; }
   [[nodiscard]] bool is_behind(const Op& answer) const override;
   [[nodiscard]] Op probe() const override { return make_op({}, "ping", kProbeKey); }
@@ -48,12 +47,9 @@ class KafkaWorkload : public Workload {
   [[nodiscard]] Value draw_step(Rng& rng);
 
   const Options options_;
-  KeyPool keys_;
   std::set<ProcessId> assigned_;
   std::map<Value, std::set<Value>> acknowledged_;  ///< messages, by key
   std::int64_t last_message_ = 0;
 };
-
-[[nodiscard]] const WorkloadKind& kafka_kind();
 
 }  // namespace ordeal

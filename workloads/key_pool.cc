@@ -1,7 +1,6 @@
 #include "workloads/key_pool.h"
 
 #include "common/check.h"
-#include "workloads/workload.h"
 
 #include <fmt/format.h>
 
@@ -73,6 +72,11 @@ std::optional<std::string> KeyPool::next_final(Rng& rng) {
   std::string name = std::move(unread_->front());
   unread_->pop_front();
   return name;
+}
+
+std::optional<Op> PooledWorkload::next_final(Rng& rng, ProcessId process) {
+  const auto key = keys_.next_final(rng);
+  return key ? std::optional(make_op(process, "read", *key)) : std::nullopt;
 }
 
 }  // namespace ordeal

@@ -4,6 +4,7 @@
 // retired are read back, each kFinalReadsPerKey times, unless all are asked for.
 
 #include "common/prng.h"
+#include "workloads/workload.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -50,6 +51,21 @@ class KeyPool {
   std::uint64_t made_ = 0;
   std::deque<std::string> retired_;
   std::optional<std::deque<std::string>> unread_;  ///< set by the first final read
+};
+
+/// A workload whose keys come from a pool. Unless it says otherwise, a `read` gives all that a key holds.
+class PooledWorkload : public Workload {
+ public:
+  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
+  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
+  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
+  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
+
+ protected:
+  PooledWorkload(std::string prefix, std::uint32_t in_use, std::uint32_t uses_max)
+      : keys_(std::move(prefix), in_use, uses_max) {}
+
+  KeyPool keys_;
 };
 
 }  // namespace ordeal

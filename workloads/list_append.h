@@ -28,6 +28,4 @@ class ListAppendWorkload : public RwRegisterWorkload {
   [[nodiscard]] bool overwrites() const override { return false; }
 };
 
-[[nodiscard]] const WorkloadKind& list_append_kind();
-
 }  // namespace ordeal

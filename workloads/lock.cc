@@ -4,13 +4,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& lock_kind() {
-  static const WorkloadKind kind = IntegerKind<LockWorkload>::make(
-      "lock", "expiring locks, each protecting a value that must not lose an update",
-      "on a lock server: acquire, extend, release, advance; on a copy of the value: read, write");
-  return kind;
-}
-
 std::optional<Op> LockWorkload::next(Rng& rng, ProcessId process) {
   Turn& turn = turns_[process];
   if (!turn.holds) {

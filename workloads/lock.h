@@ -47,6 +47,4 @@ class LockWorkload : public Workload {
   std::uint32_t final_reads_ = 0;
 };
 
-[[nodiscard]] const WorkloadKind& lock_kind();
-
 }  // namespace ordeal

@@ -7,13 +7,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& long_fork_kind() {
-  static const WorkloadKind kind = IntegerKind<LongForkWorkload>::make(
-      "long-fork", "single writes and multi-key reads; all reads must agree on the order of the writes",
-      "txn [[w, KEY, 1]]; txn [[r, KEY, null], ...] -> the same list with the values read");
-  return kind;
-}
-
 std::string LongForkWorkload::key_of(const std::string& group, std::uint32_t number) {
   return fmt::format("{}-{}", group, number);
 }
@@ -26,8 +19,8 @@ Op LongForkWorkload::read_all(ProcessId process, const std::string& group, Rng& 
 }
 
 std::optional<Op> LongForkWorkload::next(Rng& rng, ProcessId process) {
-  const std::size_t place = groups_.draw(rng);
-  const std::string group = groups_.use(place);
+  const std::size_t place = keys_.draw(rng);
+  const std::string group = keys_.use(place);
   Progress& progress = progress_[place];
   if (progress.group != group) progress = {.group = group, .written = 0};
   if (progress.written == options_.keys_per_group || !rng.chance(1, 4)) return read_all(process, group, rng);
@@ -36,7 +29,7 @@ std::optional<Op> LongForkWorkload::next(Rng& rng, ProcessId process) {
 }
 
 std::optional<Op> LongForkWorkload::next_final(Rng& rng, ProcessId process) {
-  const auto group = groups_.next_final(rng);
+  const auto group = keys_.next_final(rng);
   return group ? std::optional(read_all(process, *group, rng)) : std::nullopt;
 }
 

@@ -17,7 +17,7 @@
 
 namespace ordeal {
 
-class LongForkWorkload : public Workload {
+class LongForkWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t groups = 4;          ///< in use at a time
@@ -31,16 +31,14 @@ class LongForkWorkload : public Workload {
       IntegerOption<Options>{"operations_per_group", &Options::operations_per_group, 2, 10'000}};
 
   explicit LongForkWorkload(const Options& options)
-      : options_(options),
-        groups_("g", options.groups, options.operations_per_group),
+      : PooledWorkload("g", options.groups, options.operations_per_group),
+        options_(options),
         progress_(options.groups) {}
 
   [[nodiscard]] std::string_view name() const override { return "long-fork"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   /// The last groups, each several times.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return groups_.read_back_all(keys_max); }
   [[nodiscard]] Op probe() const override;
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
@@ -56,10 +54,7 @@ class LongForkWorkload : public Workload {
   [[nodiscard]] Op read_all(ProcessId process, const std::string& group, Rng& rng) const;
 
   const Options options_;
-  KeyPool groups_;
   std::vector<Progress> progress_;  ///< by place in the pool
 };
-
-[[nodiscard]] const WorkloadKind& long_fork_kind();
 
 }  // namespace ordeal

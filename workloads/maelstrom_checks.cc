@@ -6,7 +6,7 @@
 #include "checkers/linearizability/linearizable.h"
 #include "checkers/simple/availability.h"
 #include "checkers/simple/crdt.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/kafka_log.h"
 #include "checkers/simple/maelstrom.h"
 #include "checkers/simple/set_full.h"
@@ -24,21 +24,6 @@ namespace maelstrom_checks {
 namespace {
 
 using Checkers = std::vector<std::unique_ptr<Checker>>;
-using Check = std::function<Finding(const HistoryTable&, const Budget&)>;
-
-class ComposedChecker final : public Checker {
- public:
-  ComposedChecker(std::string_view name, Check check) : name_(name), check_(std::move(check)) {}
-
-  [[nodiscard]] std::string_view name() const override { return name_; }
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    return check_(history, budget);
-  }
-
- private:
-  std::string_view name_;
-  Check check_;
-};
 
 /// Events keep their positions, so witnesses of the copy also refer to the original.
 HistoryTable rewritten(const HistoryTable& history, const std::function<void(Op&)>& rewrite) {
@@ -92,14 +77,14 @@ Finding check_register_strictly(const HistoryTable& history, const Budget& budge
   return make_linearizable_register_checker({})->check(rewritten(history, absent_as_nil), budget);
 }
 
-Check check_of(std::shared_ptr<const Checker> checker) {
+CheckFunction check_of(std::shared_ptr<const Checker> checker) {
   return [checker = std::move(checker)](const HistoryTable& history, const Budget& budget) {
     return checker->check(history, budget);
   };
 }
 
 /// Without a final read, data that is still on its way would be called lost.
-std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
+std::unique_ptr<Checker> after_final_reads(std::string_view name, CheckFunction check) {
   auto guarded = [name, check = std::move(check)](const HistoryTable& history, const Budget& budget) {
     if (history.find_name(kFinalReadsInterrupted))
       return Finding{std::string(name), Verdict::kUnknown, "the final reads were interrupted", {}, {}};
@@ -115,7 +100,7 @@ std::unique_ptr<Checker> after_final_reads(std::string_view name, Check check) {
                    {},
                    Value::Map{{std::string(kNoFinalRead), true}}};
   };
-  return std::make_unique<ComposedChecker>(name, std::move(guarded));
+  return make_checker(name, std::move(guarded));
 }
 
 /// A second interrupt abandons the open requests, which the node might still have answered in time.
@@ -128,11 +113,11 @@ std::unique_ptr<Checker> make_patient_availability_checker(const AvailabilityLim
     finding.witnesses.clear();
     return finding;
   };
-  return std::make_unique<ComposedChecker>("availability", std::move(guarded));
+  return make_checker("availability", std::move(guarded));
 }
 
 /// Maelstrom skips a final read that failed, so a node that hangs escapes its check.
-Check with_every_final_read(Check check) {
+CheckFunction with_every_final_read(CheckFunction check) {
   return [check = std::move(check)](const HistoryTable& history, const Budget& budget) {
     constexpr std::string_view kName = "final-reads";
     Finding finding = after_final_reads(kName, check)->check(history, budget);
@@ -141,17 +126,15 @@ Check with_every_final_read(Check check) {
       if (!history.extra(read.invoke, "final") || outcome_of(history, read) == OpType::kOk) continue;
       const std::string why = fmt::format("the final read of {} {} did not succeed",
                                           node_name(history.node(read.invoke)), history.when(read.invoke));
-      Witness witness;
-      witness.stuck = {step_of(read, why)};
       FindingBuilder builder(kName);
-      builder.accuse("unread", std::move(witness), why);
+      accuse_one(builder, "unread", read, why);
       return std::move(builder).finish("");
     }
     return finding;
   };
 }
 
-std::unique_ptr<Checker> second_opinion(Check check, bool counts) {
+std::unique_ptr<Checker> second_opinion(CheckFunction check, bool counts) {
   auto opinion = [check = std::move(check), counts](const HistoryTable& history, const Budget& budget) {
     Finding finding = check(history, budget);
     const bool violated = finding.verdict == Verdict::kInvalid;
@@ -166,7 +149,7 @@ std::unique_ptr<Checker> second_opinion(Check check, bool counts) {
     finding.witnesses.clear();
     return finding;
   };
-  return std::make_unique<ComposedChecker>(kSecondOpinion, std::move(opinion));
+  return make_checker(kSecondOpinion, std::move(opinion));
 }
 
 /// The offsets that a client commits after this poll: the highest of each key.
@@ -212,18 +195,21 @@ Finding check_committed_offsets(const HistoryTable& history, const Budget& /*bud
           "{} listed {} as the committed offset of key {} {}, but {}", node_name(history.node(assign.invoke)),
           answer != nullptr ? to_text(*answer) : "nothing", to_text(name), history.when(assign.invoke),
           offset > 0 ? "no client had committed that" : "it had acknowledged a commit of the same client");
-      Witness witness;
-      witness.stuck = {step_of(assign, why)};
-      if (offset <= 0) witness.stuck.push_back(step_of(own->second, "the poll that made the commit"));
-      builder.accuse(offset > 0 ? "invented-commit" : "lost-commit", std::move(witness), why);
+      if (offset > 0) {
+        accuse_one(builder, "invented-commit", assign, why);
+      } else {
+        accuse(builder, "lost-commit",
+               {step_of(assign, why), step_of(own->second, "the poll that made the commit")}, why);
+      }
     }
   }
   return std::move(builder).finish("");
 }
 
 /// Returns the second opinion.
-Check add_transaction_checkers(bool on_lists, const std::vector<std::string>& models, Checkers& list) {
-  std::vector<Check> stricter = {check_of(make_plausible_reads_checker())};
+CheckFunction add_transaction_checkers(bool on_lists, const std::vector<std::string>& models,
+                                       Checkers& list) {
+  std::vector<CheckFunction> stricter = {check_of(make_plausible_reads_checker())};
   for (const std::string& model : models) {
     const bool prefixed = !on_lists && (model == "read-uncommitted" || model == "read-committed");
     list.push_back(make_elle_checker(model, prefixed ? "maelstrom-" + model : model));
@@ -234,7 +220,7 @@ Check add_transaction_checkers(bool on_lists, const std::vector<std::string>& mo
   }
   return [stricter](const HistoryTable& history, const Budget& budget) {
     Finding finding{{}, Verdict::kValid, {}, {}, {}};
-    for (const Check& check : stricter) {
+    for (const CheckFunction& check : stricter) {
       Finding next = check(history, budget);
       if (next.verdict == Verdict::kInvalid) return next;
       if (finding.verdict == Verdict::kValid) finding = std::move(next);
@@ -254,7 +240,7 @@ std::vector<std::unique_ptr<Checker>> make_maelstrom_checkers(std::string_view w
                                                               const MaelstromWorkloadOptions& options) {
   using namespace maelstrom_checks;
   Checkers list;
-  Check stricter;
+  CheckFunction stricter;
   if (workload == "echo") {
     list.push_back(make_echo_checker());
   } else if (workload == "unique-ids") {

@@ -6,6 +6,7 @@
 #include "checkers/simple/bank.h"
 #include "checkers/simple/convergence.h"
 #include "checkers/simple/crdt.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/kafka_log.h"
 #include "checkers/simple/lock_holds.h"
 #include "checkers/simple/monotonic.h"
@@ -30,43 +31,23 @@ struct WorkloadModel {
 };
 
 std::unique_ptr<Checker> make_cas_register_model() {
-  RegisterSemantics semantics;
-  semantics.failed_cas = FailedCas::kNothing;
-  semantics.nil_read = NilRead::kNothing;
-  return make_linearizable_register_checker(semantics);
+  return make_linearizable_register_checker(
+      {.initial = {}, .failed_cas = FailedCas::kNothing, .nil_read = NilRead::kNothing});
 }
 
 /// A linearizable mutex knows no time, so it would accuse every lock that expires.
-class MutexModel final : public Checker {
- public:
-  MutexModel() {
-    RegisterSemantics semantics;
-    semantics.initial = "free";
-    semantics.kind = RegisterKind::kMutex;
-    linearizable_ = make_linearizable_register_checker(semantics);
-  }
-
-  [[nodiscard]] std::string_view name() const override { return linearizable_->name(); }
-
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& budget) const override {
-    const auto has_lease = [](const auto& lock) {
-      return std::ranges::any_of(lock.second.holds, &LockHold::expires);
-    };
-    if (std::ranges::none_of(read_locks(history).locks, has_lease))
-      return linearizable_->check(history, budget);
-    return {std::string(name()),
+Finding check_mutex(const HistoryTable& history, const Budget& budget) {
+  const auto has_lease = [](const auto& lock) {
+    return std::ranges::any_of(lock.second.holds, &LockHold::expires);
+  };
+  if (std::ranges::any_of(read_locks(history).locks, has_lease))
+    return {std::string(kLinearizable),
             Verdict::kUnknown,
             "the model mutex cannot judge locks that expire. Use the model lock-overlap",
             {},
             {}};
-  }
-
- private:
-  std::unique_ptr<Checker> linearizable_;
-};
-
-std::unique_ptr<Checker> make_mutex_model() {
-  return std::make_unique<MutexModel>();
+  return make_linearizable_register_checker({.initial = "free", .kind = RegisterKind::kMutex})
+      ->check(history, budget);
 }
 
 const std::vector<WorkloadModel>& workload_models() {
@@ -102,7 +83,7 @@ const std::vector<WorkloadModel>& workload_models() {
        [] { return make_convergence_checker(); }},
       {"lock-safety", {"lock"}},
       {"lock-overlap", {"mutex"}},
-      {"mutex", {"mutex"}, make_mutex_model},
+      {"mutex", {"mutex"}, [] { return make_checker(kLinearizable, check_mutex); }},
       {"kafka-log-drained", {"kafka"}},
       {"kafka-log", {"kafka"}, [] { return make_kafka_log_checker(FinalPolls::kNotPromised); }},
   };

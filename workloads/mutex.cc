@@ -4,13 +4,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& mutex_kind() {
-  static const WorkloadKind kind = IntegerKind<MutexWorkload>::make_external(
-      "mutex", "locks of an external system, which two clients must never hold at once",
-      "acquire OWNER; release OWNER; ping. A lock that is taken, or is not this owner's, is a mismatch");
-  return kind;
-}
-
 std::optional<Op> MutexWorkload::next(Rng& rng, ProcessId process) {
   if (auto held = held_.extract(process))
     return make_op(process, "release", held.mapped().key, held.mapped().owner);

@@ -49,6 +49,4 @@ class MutexWorkload : public Workload {
   std::int64_t last_owner_ = 0;
 };
 
-[[nodiscard]] const WorkloadKind& mutex_kind();
-
 }  // namespace ordeal

@@ -9,13 +9,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& queue_kind() {
-  static const WorkloadKind kind = IntegerKind<QueueWorkload>::make(
-      "queue", "queues that must deliver each value at least once, in any order",
-      "enqueue NUMBER; dequeue -> a number, or null when the queue is empty");
-  return kind;
-}
-
 QueueWorkload::QueueWorkload(const Options& options) : options_(options) {
   for (std::uint32_t i = 1; i <= options.keys; ++i) queues_.push_back({fmt::format("q{}", i)});
 }

@@ -64,6 +64,4 @@ class QueueWorkload : public Workload {
   std::optional<std::size_t> listed_;  ///< queues that `next_final` has given since `read_back_all`
 };
 
-[[nodiscard]] const WorkloadKind& queue_kind();
-
 }  // namespace ordeal

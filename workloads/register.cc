@@ -166,10 +166,7 @@ void RegisterWorkload::completed(const Op& invoke, const Op& completion) {
 std::optional<Op> RegisterWorkload::next_final(Rng& rng, ProcessId process) {
   if (!final_reads_) plan_final_reads(rng);
   if (final_reads_->empty()) return std::nullopt;
-  Op op;
-  op.process = process;
-  op.f = "read";
-  op.key = final_reads_->front();
+  Op op = ordeal::make_op(process, "read", final_reads_->front());
   final_reads_->pop_front();
   return op;
 }
@@ -260,28 +257,18 @@ void RegisterWorkload::learn(Key& key, const Op& completion) const {
 }
 
 Op RegisterWorkload::make_op(Key& key, Rng& rng, ProcessId process) {
-  Op op;
-  op.process = process;
-  op.key = key.name;
   const std::uint64_t weights =
       std::uint64_t{options_.read_weight} + options_.write_weight + options_.cas_weight;
   const std::uint64_t draw = rng.below(weights);
-  if (draw < options_.read_weight) {
-    op.f = "read";
-  } else if (draw < std::uint64_t{options_.read_weight} + options_.write_weight) {
-    op.f = "write";
-    op.value = fresh_value(rng, process);
-  } else {
-    op.f = "cas";
-    // Mostly the newest, so that a good share succeeds; at times an older one, which must not.
-    const Value expected = rng.chance(7, 8) ? key.seen.back() : rng.pick(key.seen);
-    op.value = Value::List{expected, fresh_value(rng, process)};
-    if (options_.numbers && expected.is_nil()) {  // Not every database can compare with what is not there.
-      op.f = "write";
-      op.value = last_number_;
-    }
-  }
-  return op;
+  if (draw < options_.read_weight) return ordeal::make_op(process, "read", key.name);
+  if (draw < std::uint64_t{options_.read_weight} + options_.write_weight)
+    return ordeal::make_op(process, "write", key.name, fresh_value(rng, process));
+  // Mostly the newest, so that a good share succeeds; at times an older one, which must not.
+  const Value expected = rng.chance(7, 8) ? key.seen.back() : rng.pick(key.seen);
+  const Value fresh = fresh_value(rng, process);
+  // Not every database can compare with what is not there.
+  if (options_.numbers && expected.is_nil()) return ordeal::make_op(process, "write", key.name, fresh);
+  return ordeal::make_op(process, "cas", key.name, Value::List{expected, fresh});
 }
 
 /// Text in both modes: a value must come back from a store of bytes as it was written, or a checker would

@@ -7,13 +7,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& rw_register_kind() {
-  static const WorkloadKind kind = IntegerKind<RwRegisterWorkload>::make(
-      "rw-register", "transactions that read and write registers, checked for strict serializability",
-      "txn [[r, KEY, null], [w, KEY, NUMBER], ...] -> the same list with the values read");
-  return kind;
-}
-
 std::optional<Op> RwRegisterWorkload::next(Rng& rng, ProcessId process) {
   Value::List steps;
   std::set<std::string> written;

@@ -15,7 +15,7 @@
 
 namespace ordeal {
 
-class RwRegisterWorkload : public Workload {
+class RwRegisterWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 8;             ///< in use at a time
@@ -31,10 +31,8 @@ class RwRegisterWorkload : public Workload {
 
   [[nodiscard]] std::string_view name() const override { return "rw-register"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
-  void completed(const Op& /*invoke*/, const Op& /*completion*/) override {}
   /// One register at a time, each several times.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] Op probe() const override;
   [[nodiscard]] std::optional<Op> change_of(const Value& key) override;
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }
@@ -43,9 +41,9 @@ class RwRegisterWorkload : public Workload {
  protected:
   /// `write`: the name of the step that changes a key.
   RwRegisterWorkload(const Options& options, const char* key_prefix, const char* write)
-      : write_(write),
-        steps_max_(options.steps_max),
-        keys_(key_prefix, options.keys, options.writes_per_key) {}
+      : PooledWorkload(key_prefix, options.keys, options.writes_per_key),
+        write_(write),
+        steps_max_(options.steps_max) {}
 
  private:
   /// A key is written once in a transaction: what is written over at once nobody else may see.
@@ -53,10 +51,7 @@ class RwRegisterWorkload : public Workload {
 
   const char* const write_;
   const std::uint32_t steps_max_;
-  KeyPool keys_;
   std::int64_t last_value_ = 0;
 };
-
-[[nodiscard]] const WorkloadKind& rw_register_kind();
 
 }  // namespace ordeal

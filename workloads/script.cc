@@ -100,11 +100,8 @@ ScriptWorkload::ScriptWorkload(std::vector<ScriptedOp> operations) {
   std::set<std::string> keys;
   for (ScriptedOp& scripted : operations) {
     keys.insert(scripted.key);
-    Op op;
-    op.f = std::move(scripted.f);
-    op.key = std::move(scripted.key);
-    op.value = std::move(scripted.value);
-    operations_.push_back({scripted.at, scripted.client, std::move(op)});
+    operations_.push_back({scripted.at, scripted.client,
+                           make_op({}, scripted.f, std::move(scripted.key), std::move(scripted.value))});
   }
   std::ranges::stable_sort(operations_, {}, &ScheduledOp::at);
   for (int round = 0; round < kFinalReadsPerKey; ++round)
@@ -113,10 +110,7 @@ ScriptWorkload::ScriptWorkload(std::vector<ScriptedOp> operations) {
 
 std::optional<Op> ScriptWorkload::next_final(Rng& /*rng*/, ProcessId process) {
   if (final_reads_.empty()) return std::nullopt;
-  Op op;
-  op.process = process;
-  op.f = "read";
-  op.key = final_reads_.front();
+  Op op = make_op(process, "read", final_reads_.front());
   final_reads_.pop_front();
   return op;
 }

@@ -7,13 +7,6 @@
 
 namespace ordeal {
 
-const WorkloadKind& set_kind() {
-  static const WorkloadKind kind = IntegerKind<SetWorkload>::make(
-      "set", "grow-only sets that must not lose an element, each checked for linearizability",
-      "add NUMBER; read -> [all numbers], initially []");
-  return kind;
-}
-
 std::optional<Op> SetWorkload::next(Rng& rng, ProcessId process) {
   const std::size_t place = keys_.draw(rng);
   if (rng.chance(1, 2)) return make_op(process, "read", keys_.name(place));
@@ -33,11 +26,6 @@ bool SetWorkload::is_behind(const Op& answer) const {
   const std::set<Value> read(list->begin(), list->end());
   return std::ranges::any_of(added->second,
                              [&](std::int64_t element) { return !read.contains(Value(element)); });
-}
-
-std::optional<Op> SetWorkload::next_final(Rng& rng, ProcessId process) {
-  const auto key = keys_.next_final(rng);
-  return key ? std::optional(make_op(process, "read", *key)) : std::nullopt;
 }
 
 std::vector<std::unique_ptr<Checker>> SetWorkload::checkers() const {

@@ -16,7 +16,7 @@
 
 namespace ordeal {
 
-class SetWorkload : public Workload {
+class SetWorkload : public PooledWorkload {
  public:
   struct Options {
     std::uint32_t keys = 4;                ///< sets in use at a time
@@ -26,27 +26,22 @@ class SetWorkload : public Workload {
       IntegerOption<Options>{"keys", &Options::keys, 1, 1024},
       IntegerOption<Options>{"elements_per_key", &Options::elements_per_key, 1, 10'000}};
 
-  explicit SetWorkload(const Options& options) : keys_("s", options.keys, options.elements_per_key) {}
+  explicit SetWorkload(const Options& options)
+      : PooledWorkload("s", options.keys, options.elements_per_key) {}
 
   [[nodiscard]] std::string_view name() const override { return "set"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
   void completed(const Op& invoke, const Op& completion) override;
-  [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
-  std::uint64_t read_back_all(std::size_t keys_max) override { return keys_.read_back_all(keys_max); }
   [[nodiscard]] bool is_behind(const Op& answer) const override;
   [[nodiscard]] bool judges_each_key() const override { return true; }
   [[nodiscard]] std::optional<Op> change_of(const Value& key) override {
     return make_op({}, "add", key, ++last_element_);
   }
-  [[nodiscard]] bool idempotent(std::string_view f) const override { return f == "read"; }
   [[nodiscard]] std::vector<std::unique_ptr<Checker>> checkers() const override;
 
  private:
-  KeyPool keys_;
   std::map<Value, std::vector<std::int64_t>> acknowledged_;  ///< by key
   std::int64_t last_element_ = 0;
 };
-
-[[nodiscard]] const WorkloadKind& set_kind();
 
 }  // namespace ordeal
