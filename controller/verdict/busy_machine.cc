@@ -10,21 +10,24 @@
 
 namespace ordeal::verdict {
 
+namespace {
+
+void blame_once(std::string_view code, std::string text, Decision& decision) {
+  if (std::ranges::count(decision.vacuous, code, &VacuousReason::code) == 0)
+    decision.vacuous.emplace(decision.vacuous.begin(), code, std::move(text));
+}
+
+}  // namespace
+
 void blame_stall(const std::string& what, Decision& decision) {
-  if (std::ranges::count(decision.vacuous, kStalled, &VacuousReason::code) > 0) return;
-  decision.vacuous.emplace(
-      decision.vacuous.begin(), kStalled,
-      fmt::format(
-          "Ordeal itself was stalled, which may be why {}. Repeat the run on a machine that is less busy",
-          what));
+  blame_once(kStalled,
+             "Ordeal itself was stalled, which may be why " + what +
+                 ". Repeat the run on a machine that is less busy",
+             decision);
 }
 
 void excuse_outages(const RoundFacts& facts, Decision& decision) {
   const HistoryTable& history = facts.history;
-  const auto blame_once = [&](std::string_view code, std::string text) {
-    if (std::ranges::count(decision.vacuous, code, &VacuousReason::code) == 0)
-      decision.vacuous.emplace(decision.vacuous.begin(), code, std::move(text));
-  };
   const std::vector<std::size_t> no_baseline = nemesis_lines(history, kNoBaseline);
   for (const std::size_t line : no_baseline) {
     const Op event = history.op(line);
@@ -33,7 +36,8 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
                            "answer was: {}. Fix that first. "
                            "If it is only slow, lower the rate or raise client.operation_timeout",
                            detail_number(event.value, "served"), detail_number(event.value, "requests"),
-                           terminal_text(event.error, 300)));
+                           terminal_text(event.error, 300)),
+               decision);
   }
   const StallTimes stalls(history);
   const auto is_excused = [&](const Witness& witness) {

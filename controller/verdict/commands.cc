@@ -1,7 +1,7 @@
 // The verdict on a system's `commands`: the footprint of each write, or the runs of its test.
 
 #include "checkers/detail_members.h"
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/stall_times.h"
 #include "common/byte_text.h"
 #include "common/duration.h"
@@ -86,13 +86,11 @@ void accuse_write(const RoundFacts& facts, const Footprints& footprints, const F
                   FindingBuilder& builder) {
   const Footprints::Write& write = footprints.write(wrong.number);
   const std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
-  Witness witness;
-  witness.stuck = {{write.invoke, write.complete, "it left " + left}};
-  builder.accuse(words_of(wrong.defect).code, std::move(witness),
-                 fmt::format("the write of {} {}, and left {}. Each write should leave {}. {}",
-                             terminal_text(write.mark),
-                             write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
-                             footprint_text(footprints.checked()), suspects_text(facts, wrong)));
+  accuse(builder, words_of(wrong.defect).code, {{write.invoke, write.complete, "it left " + left}},
+         fmt::format("the write of {} {}, and left {}. Each write should leave {}. {}",
+                     terminal_text(write.mark),
+                     write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
+                     footprint_text(footprints.checked()), suspects_text(facts, wrong)));
 }
 
 Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
@@ -178,13 +176,11 @@ Finding judge_tests(const Plan& plan, const HistoryTable& history) {
     builder.add(line.error.empty() ? "passed" : in_fault ? "failed-in-faults" : "failed", 1);
     if (!in_fault) is_passing = line.error.empty();
     if (line.value.find("overdue") == nullptr) continue;
-    Witness witness;
-    witness.stuck = {
-        {position, std::nullopt, fmt::format("the last run ended at {:.3f} s", line.time.seconds())}};
-    builder.accuse("test-not-recovered", std::move(witness),
-                   fmt::format("`test` passed before the first fault, but still failed more than {} after a "
-                               "heal: {}",
-                               print_duration(plan.expect_recovery), terminal_text(line.error, 500)));
+    accuse(builder, "test-not-recovered",
+           {{position, std::nullopt, fmt::format("the last run ended at {:.3f} s", line.time.seconds())}},
+           fmt::format("`test` passed before the first fault, but still failed more than {} after a "
+                       "heal: {}",
+                       print_duration(plan.expect_recovery), terminal_text(line.error, 500)));
   }
   if (builder.figure("failed-in-faults") == 0)
     builder.leave_unchecked("test-unaffected",

@@ -7,6 +7,7 @@
 
 #include "checkers/detail_members.h"
 #include "checkers/simple/fault_times.h"
+#include "checkers/simple/judging.h"
 #include "common/op_errors.h"
 #include "common/user_text.h"
 #include "controller/verdict/rules.h"
@@ -20,6 +21,7 @@
 namespace ordeal::verdict {
 namespace {
 
+constexpr std::string_view kDrainChecker = "drain";
 /// For the client program to connect and to send, also on a busy machine.
 constexpr Duration kAcceptedAfter = milliseconds(50);
 
@@ -63,53 +65,47 @@ Witness cut_off_witness(const HistoryTable& history, const FaultTime& stop,
   return witness;
 }
 
-class DrainChecker final : public Checker {
- public:
-  [[nodiscard]] std::string_view name() const override { return "drain"; }
-
-  [[nodiscard]] Finding check(const HistoryTable& history, const Budget& /*budget*/) const override {
-    Finding finding;
-    finding.checker = name();
-    const std::vector<FaultTime> faults = fault_times(history);
-    std::size_t finished = 0;
-    std::size_t refused = 0;
-    for (const FaultTime& stop : faults) {
-      if (fault_traits(stop.kind).kind != FaultKind::kShutdown) continue;
-      std::vector<OperationRow> cut = accepted_at(history, stop, faults);
-      finished +=
-          std::erase_if(cut, [&](const OperationRow& row) { return is_answer(history.op(row.complete)); });
-      refused += std::erase_if(
-          cut, [&](const OperationRow& row) { return history.type(row.complete) == OpType::kFail; });
-      if (!cut.empty() && finding.witnesses.empty())
-        finding.witnesses.push_back(cut_off_witness(history, stop, cut));
-    }
-    if (!finding.witnesses.empty()) {
-      finding.verdict = Verdict::kInvalid;
-      finding.why = finding.witnesses.front().why;
-    } else if (refused > 0) {
-      finding.why = fmt::format(
-          "expect.drain is undecided, because {} failed that had been open at a clean stop. The node may "
-          "have "
-          "aborted them, or never accepted them",
-          plural(refused, "request"));
-    } else if (finished > 0) {
-      finding.verdict = Verdict::kValid;
-      finding.why =
-          fmt::format("the clean stops finished all {} that had been accepted", plural(finished, "request"));
-    } else {
-      finding.why = fmt::format(
-          "expect.drain was not checked, because no fault shutdown met a request that had been open for {}. "
-          "Add such faults, raise the rate, or send slower requests",
-          to_text(kAcceptedAfter));
-    }
-    return finding;
+Finding check_drain(const HistoryTable& history, const Budget& /*budget*/) {
+  Finding finding;
+  finding.checker = kDrainChecker;
+  const std::vector<FaultTime> faults = fault_times(history);
+  std::size_t finished = 0;
+  std::size_t refused = 0;
+  for (const FaultTime& stop : faults) {
+    if (fault_traits(stop.kind).kind != FaultKind::kShutdown) continue;
+    std::vector<OperationRow> cut = accepted_at(history, stop, faults);
+    finished +=
+        std::erase_if(cut, [&](const OperationRow& row) { return is_answer(history.op(row.complete)); });
+    refused += std::erase_if(
+        cut, [&](const OperationRow& row) { return history.type(row.complete) == OpType::kFail; });
+    if (!cut.empty() && finding.witnesses.empty())
+      finding.witnesses.push_back(cut_off_witness(history, stop, cut));
   }
-};
+  if (!finding.witnesses.empty()) {
+    finding.verdict = Verdict::kInvalid;
+    finding.why = finding.witnesses.front().why;
+  } else if (refused > 0) {
+    finding.why = fmt::format(
+        "expect.drain is undecided, because {} failed that had been open at a clean stop. "
+        "The node may have aborted them, or never accepted them",
+        plural(refused, "request"));
+  } else if (finished > 0) {
+    finding.verdict = Verdict::kValid;
+    finding.why =
+        fmt::format("the clean stops finished all {} that had been accepted", plural(finished, "request"));
+  } else {
+    finding.why = fmt::format(
+        "expect.drain was not checked, because no fault shutdown met a request that had been open for {}. "
+        "Add such faults, raise the rate, or send slower requests",
+        to_text(kAcceptedAfter));
+  }
+  return finding;
+}
 
 }  // namespace
 
 std::unique_ptr<Checker> make_drain_checker() {
-  return std::make_unique<DrainChecker>();
+  return make_checker(kDrainChecker, check_drain);
 }
 
 }  // namespace ordeal::verdict

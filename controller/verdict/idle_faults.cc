@@ -30,14 +30,21 @@ void add_unchecked(std::string code, const std::vector<std::string>& texts,
   unchecked.push_back({std::move(code), std::move(text)});
 }
 
-std::vector<std::string> always_declined(const std::vector<FaultRecord>& faults) {
+/// By kind, the error of the last fault that `is_meant`, unless a fault of that kind began.
+std::map<std::string, std::string> errors_of_never_begun(
+    const std::vector<FaultRecord>& faults, const std::function<bool(const FaultRecord&)>& is_meant) {
   std::map<std::string, std::string> last_error;
   for (const FaultRecord& fault : faults) {
-    if (fault.declined) last_error[fault.kind] = fault.apply_error;
+    if (is_meant(fault)) last_error[fault.kind] = fault.apply_error;
   }
   for (const FaultRecord& fault : faults) {
     if (fault.began) last_error.erase(fault.kind);
   }
+  return last_error;
+}
+
+std::vector<std::string> always_declined(const std::vector<FaultRecord>& faults) {
+  const auto last_error = errors_of_never_begun(faults, &FaultRecord::declined);
   std::vector<std::string> texts;
   texts.reserve(last_error.size());
   for (const auto& [kind, error] : last_error)
@@ -120,14 +127,8 @@ void count_effects(const Plan& plan, bool needs_peer_traffic, const std::vector<
 /// A system's own fault may be declined each time, for example because its verify command always succeeds.
 void require_own_faults(const Plan& plan, const std::vector<FaultRecord>& faults,
                         std::vector<VacuousReason>& vacuous) {
-  std::map<std::string, std::string> last_error;
-  for (const FaultRecord& fault : faults) {
-    if (is_own_fault(plan, fault.kind)) last_error[fault.kind] = fault.apply_error;
-  }
-  for (const FaultRecord& fault : faults) {
-    if (fault.began) last_error.erase(fault.kind);
-  }
-  for (const auto& [kind, error] : last_error)
+  const auto is_own = [&](const FaultRecord& fault) { return is_own_fault(plan, fault.kind); };
+  for (const auto& [kind, error] : errors_of_never_begun(faults, is_own))
     vacuous.emplace_back("fault-unverified", fmt::format("the fault {} was never verified: {}", kind, error));
 }
 

@@ -1,7 +1,7 @@
 // Which share of the requests must be served: after a fault as in the baseline, and during one as the plan
 // expects.
 
-#include "checkers/simple/finding_builder.h"
+#include "checkers/simple/judging.h"
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
@@ -15,9 +15,7 @@ namespace ordeal::verdict {
 namespace {
 
 void accuse_at(std::size_t line, std::string_view code, const std::string& why, FindingBuilder& builder) {
-  Witness witness;
-  witness.stuck = {{line, std::nullopt, fmt::format("see event {} of the history", line)}};
-  builder.accuse(code, std::move(witness), why);
+  accuse(builder, code, {{line, std::nullopt, fmt::format("see event {} of the history", line)}}, why);
 }
 
 void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder& builder,
