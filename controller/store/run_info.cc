@@ -1,7 +1,5 @@
 #include "controller/store/run_info.h"
 
-#include "common/text_parts.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,12 +10,6 @@ namespace ordeal::report {
 namespace {
 
 constexpr std::array<std::string_view, 4> kVerdictWords = {"valid", "vacuous", "unknown", "invalid"};
-
-/// The digits text[at, at + size) as a number, or none.
-std::optional<int> digits(std::string_view text, std::size_t at, std::size_t size) {
-  const auto number = to_number<int>(text.substr(at, size));
-  return number && *number >= 0 ? number : std::nullopt;
-}
 
 }  // namespace
 
@@ -44,16 +36,8 @@ std::string_view round_outcome_name(RoundOutcome outcome) {
 }
 
 int exit_code(RunVerdict verdict) {
-  switch (verdict) {
-    case RunVerdict::kValid:
-      return 0;
-    case RunVerdict::kInvalid:
-      return 1;
-    case RunVerdict::kVacuous:
-    case RunVerdict::kUnknown:
-      return 2;
-  }
-  return 2;
+  if (verdict == RunVerdict::kValid) return 0;
+  return verdict == RunVerdict::kInvalid ? 1 : 2;
 }
 
 Subject subject_of(const VerdictRecord& record) {
@@ -103,27 +87,10 @@ std::string to_iso_text(WallTime time) {
 }
 
 std::optional<WallTime> parse_iso_text(std::string_view text) {
-  constexpr std::string_view kShape = "dddd-dd-ddTdd:dd:ddZ";
-  if (text.size() != kShape.size()) return std::nullopt;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (kShape[i] != 'd' && text[i] != kShape[i]) return std::nullopt;
-  }
-  const auto year = digits(text, 0, 4);
-  const auto month = digits(text, 5, 2);
-  const auto day = digits(text, 8, 2);
-  const auto hour = digits(text, 11, 2);
-  const auto minute = digits(text, 14, 2);
-  const auto second = digits(text, 17, 2);
-  if (!year || !month || !day || !hour || !minute || !second) return std::nullopt;
   std::tm utc{};
-  utc.tm_year = *year - 1900;
-  utc.tm_mon = *month - 1;
-  utc.tm_mday = *day;
-  utc.tm_hour = *hour;
-  utc.tm_min = *minute;
-  utc.tm_sec = *second;
+  if (::strptime(std::string(text).c_str(), "%Y-%m-%dT%H:%M:%SZ", &utc) == nullptr) return std::nullopt;
   const WallTime time(static_cast<std::int64_t>(::timegm(&utc)) * 1'000'000'000);
-  // timegm accepts the 31st of February and moves it: such a text was not written by us.
+  // strptime and timegm also accept blanks and the 31st of February: such a text was not written by us.
   if (to_iso_text(time) != text) return std::nullopt;
   return time;
 }

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 
@@ -46,32 +47,22 @@ bool is_fresh(const fs::path& live, WallTime now) {
   return now - written < kLiveFor;
 }
 
-void note_problem(RunEntry& entry, const Error& error) {
-  if (!entry.problem.empty()) entry.problem += "; ";
-  entry.problem += error.message;
+template <class Record>
+std::optional<Record> or_note_problem(Result<Record> record, RunEntry& entry) {
+  if (record.ok()) return *std::move(record);
+  entry.problem += (entry.problem.empty() ? "" : "; ") + record.error().message;
+  return std::nullopt;
 }
 
 RunEntry read_entry(const fs::path& root, std::string id, WallTime now) {
   RunEntry entry;
   entry.id = std::move(id);
   const fs::path path = root / entry.id;
-  if (const Result<std::string> text = os::read_file(path / file_names::kRunInfo); !text.ok()) {
-    note_problem(entry, text.error());
-  } else if (Result<RunInfo> info = parse_run_info(*text); !info.ok()) {
-    note_problem(entry, info.error());
-  } else {
-    entry.info = std::move(info).value();
-  }
-  if (const Result<std::string> text = os::read_file(path / file_names::kVerdict); text.ok()) {
-    Result<VerdictRecord> verdict = parse_verdict(*text);
-    if (verdict.ok()) {
-      entry.verdict = std::move(verdict).value();
-    } else {
-      note_problem(entry, verdict.error());
-    }
-  } else if (text.error().code != ErrorCode::kNotFound) {
-    note_problem(entry, text.error());
-  }
+  const Result<std::string> info = os::read_file(path / file_names::kRunInfo);
+  entry.info = or_note_problem(info.ok() ? parse_run_info(*info) : info.error(), entry);
+  const Result<std::string> verdict = os::read_file(path / file_names::kVerdict);
+  if (verdict.ok() || verdict.error().code != ErrorCode::kNotFound)
+    entry.verdict = or_note_problem(verdict.ok() ? parse_verdict(*verdict) : verdict.error(), entry);
   if (entry.verdict) {
     entry.state = RunState::kFinished;
   } else if (is_fresh(path / file_names::kLive, now)) {
@@ -156,15 +147,7 @@ bool is_store_entry(const fs::path& path) {
 }
 
 std::string_view to_text(RunState state) {
-  switch (state) {
-    case RunState::kRunning:
-      return "running";
-    case RunState::kFinished:
-      return "finished";
-    case RunState::kInterrupted:
-      return "interrupted";
-  }
-  return "interrupted";
+  return std::array{"running", "finished", "interrupted"}.at(static_cast<std::size_t>(state));
 }
 
 // --- HistoryWriter ----------------------------------------------------------------------------------------
