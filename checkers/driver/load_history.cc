@@ -197,17 +197,13 @@ class HistoryLoader {
     }
   }
 
-  /// The last line of a log may be cut without looking so: "read 12" to "read 1".
-  void drop_unfinished_line() {
-    if (loaded_.format != HistoryFormat::kJepsenLog || text_.empty() || text_.ends_with('\n')) return;
-    text_.resize(text_.find_last_of('\n') + 1);
-    unfinished_ = true;
-  }
-
   Status parse() {
-    drop_unfinished_line();
+    // The last line of a log may be cut without looking so: "read 12" to "read 1".
+    const bool unfinished =
+        loaded_.format == HistoryFormat::kJepsenLog && !text_.empty() && !text_.ends_with('\n');
+    if (unfinished) text_.resize(text_.find_last_of('\n') + 1);
     if (Status parsed = parse_text(); !parsed.ok()) return parsed;
-    if (unfinished_)
+    if (unfinished)
       loaded_.notes.emplace_back(
           "dropped the last line because it does not end with a newline. The writer may have been killed");
     return {};
@@ -276,7 +272,6 @@ class HistoryLoader {
   std::optional<JsonlTableReader> lines_;
   PlumeReader plume_;
   std::string text_;
-  bool unfinished_ = false;  ///< its last line, which was dropped
   std::uint64_t bytes_ = 0;  ///< of a folder, or for plume_
 };
 

@@ -104,13 +104,6 @@ class MaybePacked {
   std::optional<Unpacker> unpacker_;
 };
 
-/// The next piece; empty at the end of the file.
-Result<std::string_view> read_piece(std::FILE* file, const std::string& path, std::string& buffer) {
-  const std::size_t got = std::fread(buffer.data(), 1, buffer.size(), file);
-  if (got == 0 && std::ferror(file) != 0) return system_error(path, errno);
-  return std::string_view(buffer).substr(0, got);
-}
-
 }  // namespace
 
 Status stream_history_file(const std::string& path, const Sink& sink) {
@@ -123,10 +116,10 @@ Status stream_history_file(const std::string& path, const Sink& sink) {
   std::string buffer(kPieceSize, '\0');
   MaybePacked bytes;
   while (true) {
-    const Result<std::string_view> piece = read_piece(file->get(), path, buffer);
-    if (!piece.ok()) return piece.error();
-    if (piece->empty()) return about_file(bytes.finish());
-    if (Status taken = bytes.feed(*piece, sink); !taken.ok()) return about_file(taken);
+    const std::size_t got = std::fread(buffer.data(), 1, buffer.size(), file->get());
+    if (got == 0 && std::ferror(file->get()) != 0) return system_error(path, errno);
+    if (got == 0) return about_file(bytes.finish());
+    if (Status taken = bytes.feed({buffer.data(), got}, sink); !taken.ok()) return about_file(taken);
   }
 }
 

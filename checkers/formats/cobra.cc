@@ -67,21 +67,11 @@ class CobraReader {
     const ByteCursor before = cursor;
     char kind = 0;
     (void)cursor.take(kind);
-    switch (kind) {
-      case 'S':
-        if (open_) return before.expected("W, R or C within a transaction");
-        return begin(cursor);
-      case 'C':
-        return commit(cursor, before);
-      case 'W':
-        if (!open_) return before.expected("S, which begins a transaction");
-        return write(cursor);
-      case 'R':
-        if (!open_) return before.expected("S, which begins a transaction");
-        return read_one(cursor);
-      default:
-        return before.expected("S, W, R or C");
-    }
+    if (kind == 'S') return open_ ? before.expected("W, R or C within a transaction") : begin(cursor);
+    if (kind != 'W' && kind != 'R' && kind != 'C') return before.expected("S, W, R or C");
+    if (!open_) return before.expected("S, which begins a transaction");
+    if (kind == 'C') return commit(cursor);
+    return kind == 'W' ? write(cursor) : read_one(cursor);
   }
 
   std::optional<Error> begin(ByteCursor& cursor) {
@@ -93,8 +83,7 @@ class CobraReader {
     return std::nullopt;
   }
 
-  std::optional<Error> commit(ByteCursor& cursor, const ByteCursor& before) {
-    if (!open_) return before.expected("S, which begins a transaction");
+  std::optional<Error> commit(ByteCursor& cursor) {
     const ByteCursor at_name = cursor;
     std::int64_t name = 0;
     if (!cursor.take_big(name) || name != *open_)

@@ -33,32 +33,22 @@ class VersionedTransactions {
   }
   void add_session(std::int64_t session) { (void)values_.builder().session(session); }
 
-  /// No version: that of what nobody wrote.
-  void read(const Value& variable, std::optional<std::int64_t> version) {
+  /// No version: that of what nobody wrote. Requires: a write has one.
+  void add(bool write, const Value& variable, std::optional<std::int64_t> version) {
     const KeyIndex key = values_.builder().key(variable);
-    if (aborted_) return;  // What an aborted one read says nothing.
-    if (version) {
-      values_.add(row(false, key, *version));
-    } else {
-      values_.add_initial_read(transaction_, key);
-    }
-  }
-  void write(const Value& variable, std::int64_t version) {
-    values_.add(row(true, values_.builder().key(variable), version));
+    if (aborted_ && !write) return;  // What an aborted one read says nothing.
+    if (!version) return values_.add_initial_read(transaction_, key);
+    values_.add({.transaction = transaction_,
+                 .write = write,
+                 .aborted = aborted_,
+                 .key = key,
+                 .value = *version,
+                 .initial = *version == 0});
   }
 
   InitialValues take() && { return std::move(values_); }
 
  private:
-  [[nodiscard]] InitialValues::Row row(bool write, KeyIndex key, std::int64_t version) const {
-    return {.transaction = transaction_,
-            .write = write,
-            .aborted = aborted_,
-            .key = key,
-            .value = version,
-            .initial = version == 0};
-  }
-
   InitialValues values_;
   std::uint32_t transaction_ = 0;
   bool aborted_ = false;
@@ -132,11 +122,7 @@ class DbcopJsonReader {
       return expected("a version that is a non-negative integer, or null for a read", whole);
     if (variable.as_int() == nullptr && variable.as_string() == nullptr)
       return expected("a variable that is an integer or a string", whole);
-    if (write) {
-      transactions_.write(variable, *number);
-    } else {
-      transactions_.read(variable, number != nullptr ? std::optional(*number) : std::nullopt);
-    }
+    transactions_.add(write, variable, number != nullptr ? std::optional(*number) : std::nullopt);
     return true;
   }
 
@@ -184,13 +170,7 @@ class DbcopTextReader {
       if (!cursor.take("[") || !read_events(cursor)) return false;
       const bool committed = !cursor.take("!");
       transactions_.begin(session_, committed, cursor.line());
-      for (const Event& event : events_) {
-        if (event.write) {
-          transactions_.write(Value(event.variable), *event.version);
-        } else {
-          transactions_.read(Value(event.variable), event.version);
-        }
-      }
+      for (const Event& event : events_) transactions_.add(event.write, Value(event.variable), event.version);
     }
     return true;
   }

@@ -69,13 +69,13 @@ class RevisionFacts {
 struct Meaning {
   std::string f;
   std::vector<Value> keys;  ///< one operation for each
-  Value argument;
-  Value answer;
+  Value argument = {};
+  Value answer = {};
   bool changes = true;    ///< whether it may change a key
   bool mismatch = false;  ///< a cas that found another value
-  std::optional<std::uint64_t> version;
-  Value::Map told;     ///< extra members of the invocation
-  Value::Map learned;  ///< and of the completion
+  std::optional<std::uint64_t> version = {};
+  Value::Map told = {};     ///< extra members of the invocation
+  Value::Map learned = {};  ///< and of the completion
 };
 
 bool is_get_of(const EtcdStep& step, const std::string& key) {
@@ -116,26 +116,15 @@ class Translator {
  private:
   static Result<Meaning> range(const EtcdRecord& record, const EtcdRange& range) {
     if (range.is_get()) return get(record, range.start);
-    Meaning meaning{.f = range.revision != 0 ? "read-at-revision" : "range",
-                    .keys = {range.end.empty() ? Value(range.start) : Value()},
-                    .argument = record.argument,
-                    .answer = record.answer,
-                    .changes = false,
-                    .version = {},
-                    .told = {},
-                    .learned = {}};
-    return meaning;
+    return Meaning{.f = range.revision != 0 ? "read-at-revision" : "range",
+                   .keys = {range.end.empty() ? Value(range.start) : Value()},
+                   .argument = record.argument,
+                   .answer = record.answer,
+                   .changes = false};
   }
 
   static Result<Meaning> get(const EtcdRecord& record, const std::string& key) {
-    Meaning meaning{.f = "read",
-                    .keys = {Value(key)},
-                    .argument = {},
-                    .answer = {},
-                    .changes = false,
-                    .version = {},
-                    .told = {},
-                    .learned = {}};
+    Meaning meaning{.f = "read", .keys = {Value(key)}, .changes = false};
     if (!record.answered()) return meaning;
     const std::vector<EtcdKeyValue>& found = record.results.front().found;
     if (found.empty()) return meaning;
@@ -163,28 +152,19 @@ class Translator {
     return unsupported(record);
   }
 
-  static Meaning change(const EtcdRecord& record, std::string f, const std::string& key, Value argument) {
-    Meaning meaning{.f = std::move(f),
-                    .keys = {Value(key)},
-                    .argument = {},
-                    .answer = argument,
-                    .version = {},
-                    .told = {},
-                    .learned = {}};
-    meaning.argument = std::move(argument);
+  static Meaning change(const EtcdRecord& record, std::string f, const std::string& key,
+                        const Value& argument) {
+    Meaning meaning{.f = std::move(f), .keys = {Value(key)}, .argument = argument, .answer = argument};
     if (record.answered() && record.revision > 0)
       meaning.version = static_cast<std::uint64_t>(record.revision);
     return meaning;
   }
 
   static Meaning put(const EtcdRecord& record, const EtcdStep& step) {
-    // It may go away at any time.
-    if (step.lease != 0) {
-      Meaning meaning = change(record, "put-with-lease", step.key, step.value);
-      meaning.told.emplace("lease", step.lease);
-      return meaning;
-    }
-    return change(record, "write", step.key, step.value);
+    // With a lease, it may go away at any time.
+    Meaning meaning = change(record, step.lease != 0 ? "put-with-lease" : "write", step.key, step.value);
+    if (step.lease != 0) meaning.told.emplace("lease", step.lease);
+    return meaning;
   }
 
   Result<Meaning> remove(const EtcdRecord& record, const std::string& key) {
@@ -236,10 +216,7 @@ class Translator {
                     .keys = {},
                     .argument = record.argument,
                     .answer = record.answer,
-                    .changes = !keys.empty(),
-                    .version = {},
-                    .told = {},
-                    .learned = {}};
+                    .changes = !keys.empty()};
     for (const std::string& key : keys) meaning.keys.emplace_back(key);
     if (keys.empty()) meaning.keys.emplace_back();
     return meaning;
@@ -369,9 +346,7 @@ class EtcdReader {
       if (meaning->keys.size() > 1) ++spread_;
     }
     Result<ParsedHistory> finished = std::move(timeline).finish();
-    if (!finished.ok()) return finished;
-    ParsedHistory& parsed = *finished;
-    add_notes(translator.notes(), parsed.notes);
+    if (finished.ok()) add_notes(translator.notes(), finished->notes);
     return finished;
   }
 

@@ -65,9 +65,8 @@ class RecordReader {
     return nil_;
   }
   const Value& object(const Value& of, std::string_view name) {
-    const Value& found = member(of, name);
-    if (found.as_map() == nullptr) fail(name, found, "an object");
-    return found.as_map() != nullptr ? found : nil_;
+    if (member(of, name).is_nil()) fail(name, nil_, "an object");
+    return optional_object(of, name);
   }
   const Value::List& list(const Value& of, std::string_view name) {
     const Value& found = member(of, name);

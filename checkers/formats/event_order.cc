@@ -38,45 +38,37 @@ Status follow_processes(History& history) {
 /// Events of one time, in the order of the file: questions first, so that nothing is over before them. Only a
 /// question behind an answer of its own process has to wait, and if there are two of them, each may have been
 /// first.
-class Moment {
- public:
-  explicit Moment(const History& history) : history_(history) {}
-
-  Status order(std::span<std::size_t> events) {
-    std::map<ProcessId, Positions> waiting;  // by process, from its first answer on
-    Positions first;
-    for (const std::size_t event : events) {
-      const Op& op = history_[event];
-      const bool known = op.process != kUnknownProcess && op.process != kNemesisProcess;
-      const bool waits = known && waiting.contains(op.process);
-      if (op.type == OpType::kInvoke && !waits) {
-        first.push_back(event);
-      } else {
-        waiting[op.process].push_back(event);
-      }
+Status order_moment(const History& history, std::span<std::size_t> events) {
+  std::map<ProcessId, Positions> waiting;  // by process, from its first answer on
+  Positions first;
+  for (const std::size_t event : events) {
+    const Op& op = history[event];
+    const bool known = op.process != kUnknownProcess && op.process != kNemesisProcess;
+    const bool waits = known && waiting.contains(op.process);
+    if (op.type == OpType::kInvoke && !waits) {
+      first.push_back(event);
+    } else {
+      waiting[op.process].push_back(event);
     }
-    Positions last;
-    std::optional<ProcessId> goes_on;
-    for (const auto& [process, answers] : waiting) {
-      const bool behind = process != kUnknownProcess && process != kNemesisProcess && answers.size() > 1;
-      if (behind && goes_on) {
-        return invalid_argument(
-            fmt::format("the timestamps are out of order, and sorting by them is ambiguous: processes {} and "
-                        "{} both complete one operation and invoke another at {} ns. Use finer timestamps, "
-                        "or give every operation an index",
-                        *goes_on, process, history_[answers.front()].time.ns()));
-      }
-      if (behind) goes_on = process;
-      Positions& to = behind ? first : last;
-      to.insert(to.end(), answers.begin(), answers.end());
-    }
-    std::ranges::copy(last, std::ranges::copy(first, events.begin()).out);
-    return {};
   }
-
- private:
-  const History& history_;
-};
+  Positions last;
+  std::optional<ProcessId> goes_on;
+  for (const auto& [process, answers] : waiting) {
+    const bool behind = process != kUnknownProcess && process != kNemesisProcess && answers.size() > 1;
+    if (behind && goes_on) {
+      return invalid_argument(
+          fmt::format("the timestamps are out of order, and sorting by them is ambiguous: processes {} and "
+                      "{} both complete one operation and invoke another at {} ns. Use finer timestamps, "
+                      "or give every operation an index",
+                      *goes_on, process, history[answers.front()].time.ns()));
+    }
+    if (behind) goes_on = process;
+    Positions& to = behind ? first : last;
+    to.insert(to.end(), answers.begin(), answers.end());
+  }
+  std::ranges::copy(last, std::ranges::copy(first, events.begin()).out);
+  return {};
+}
 
 /// The open question that an answer is to.
 Result<std::size_t> find_question(const History& history, const Positions& open, std::size_t answer) {
@@ -112,7 +104,7 @@ Status order_by_time(History& history) {
     while (end < order.size() && history[order[end]].time == time) ++end;
     if (end - begin == 1) continue;
     const std::span<std::size_t> moment(order.data() + begin, end - begin);
-    if (Status ordered = Moment(history).order(moment); !ordered.ok()) return ordered;
+    if (Status ordered = order_moment(history, moment); !ordered.ok()) return ordered;
   }
   History sorted;
   sorted.reserve(history.size());

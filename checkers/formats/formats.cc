@@ -155,17 +155,8 @@ std::optional<HistoryFormat> detect_format(std::string_view text) {
 }
 
 bool has_bare_transactions(HistoryFormat format) {
-  switch (format) {
-    case HistoryFormat::kPlume:
-    case HistoryFormat::kAwdit:
-    case HistoryFormat::kDbcop:
-    case HistoryFormat::kDbcopJson:
-    case HistoryFormat::kDbcopText:
-    case HistoryFormat::kCobra:
-      return true;
-    default:
-      return false;
-  }
+  using enum HistoryFormat;
+  return std::ranges::count(std::array{kPlume, kAwdit, kDbcop, kDbcopJson, kDbcopText, kCobra}, format) > 0;
 }
 
 bool is_folder_format(HistoryFormat format) {

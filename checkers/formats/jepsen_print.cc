@@ -85,14 +85,6 @@ class OpPrinter {
   std::optional<Error> problem_;
 };
 
-Result<PrintedHistory> print_ops(const History& history, EdnValues values = EdnValues::kPlain) {
-  PrintedHistory printed;
-  for (const Op& op : history) {
-    if (Status status = OpPrinter(printed.text, op, values).print(); !status.ok()) return status.error();
-  }
-  return printed;
-}
-
 /// The same transaction with Elle's words. Nothing when it is none.
 std::optional<Value> micro_ops(const Value& value) {
   const Value::List* list = value.as_list();
@@ -131,7 +123,7 @@ class EllePrinter {
         return added.error();
       }
     }
-    Result<PrintedHistory> printed = print_ops(transactions_);
+    Result<PrintedHistory> printed = print_edn_history(transactions_);
     if (!printed.ok()) return printed;
     note_left_out(nemesis_, "nemesis events were", printed->notes);
     note_left_out(mismatches_, "failed compare-and-sets saw a different value, and this fact was",
@@ -300,7 +292,11 @@ class KvPrinter {
 }  // namespace
 
 Result<PrintedHistory> print_edn_history(const History& history, EdnValues values) {
-  return print_ops(history, values);
+  PrintedHistory printed;
+  for (const Op& op : history) {
+    if (Status status = OpPrinter(printed.text, op, values).print(); !status.ok()) return status.error();
+  }
+  return printed;
 }
 
 Result<PrintedHistory> print_elle_edn(const History& history) {
