@@ -12,15 +12,8 @@ std::string_view to_text(OrderReason reason) {
 }
 
 std::string_view to_text(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::kValid:
-      return "valid";
-    case Verdict::kUnknown:
-      return "unknown";
-    case Verdict::kInvalid:
-      return "invalid";
-  }
-  return "unknown";
+  constexpr std::array<std::string_view, 3> kNames = {"valid", "unknown", "invalid"};
+  return kNames.at(static_cast<std::size_t>(verdict));
 }
 
 Verdict worst(Verdict a, Verdict b) {

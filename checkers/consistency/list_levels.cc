@@ -297,17 +297,6 @@ class ListsAsRegisters {
   std::vector<KeyIndex> lists_;        ///< by register: the list that it is of
 };
 
-TransactionAnomaly describe_missed(const ListHistory& history, const Circle& circle) {
-  TransactionAnomaly anomaly{
-      .name = circle_name(circle), .text = {}, .transactions = {}, .steps = {}, .edges = circle, .key = {}};
-  for (const DependencyEdge& edge : circle) {
-    anomaly.transactions.push_back(edge.from);
-    anomaly.steps.push_back(describe_step(history, edge));
-  }
-  anomaly.text = fmt::format("{}", fmt::join(anomaly.steps, "; "));
-  return anomaly;
-}
-
 }  // namespace
 
 ListLevelFinding check_list_level(const ListHistory& history, const IsolationFinding& isolation,
@@ -333,9 +322,11 @@ ListLevelFinding check_list_level(const ListHistory& history, const IsolationFin
   const LevelFinding found = registers.check(level, budget);
   out.verdict = found.verdict;
   out.why = found.why;
-  if (found.violation)
-    out.forbidden.anomalies.push_back(
-        describe_missed(history, registers.find_missed(level, *found.violation)));
+  if (!found.violation) return out;
+  const DescribeEdge describe = [&](const DependencyEdge& edge) { return describe_step(history, edge); };
+  out.forbidden.anomalies.push_back(describe_circle(registers.find_missed(level, *found.violation),
+                                                    IsolationLevel::kReadUncommitted, SessionOrder::kNone,
+                                                    describe));
   return out;
 }
 

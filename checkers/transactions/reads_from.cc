@@ -2,6 +2,7 @@
 
 #include "checkers/transactions/sources.h"
 
+#include <array>
 #include <set>
 #include <utility>
 
@@ -225,21 +226,9 @@ class Resolver {
 }  // namespace
 
 std::string_view to_text(ReadFault fault) {
-  switch (fault) {
-    case ReadFault::kThinAir:
-      return "ThinAirRead";
-    case ReadFault::kAborted:
-      return "AbortedRead";
-    case ReadFault::kIntermediate:
-      return "IntermediateRead";
-    case ReadFault::kFuture:
-      return "FutureRead";
-    case ReadFault::kNotOwnWrite:
-      return "NotMyOwnWrite";
-    case ReadFault::kNotLastOwnWrite:
-      return "NotMyLastWrite";
-  }
-  return "";
+  constexpr std::array<std::string_view, 6> kNames = {"ThinAirRead", "AbortedRead",   "IntermediateRead",
+                                                      "FutureRead",  "NotMyOwnWrite", "NotMyLastWrite"};
+  return kNames.at(static_cast<std::size_t>(fault));
 }
 
 Result<ReadsFrom> resolve_reads(const TransactionTable& table) {

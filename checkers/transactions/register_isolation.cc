@@ -232,6 +232,9 @@ class RegisterIsolation {
   }
 
   [[nodiscard]] std::string name(TransactionIndex t) const { return table_.name(t); }
+  [[nodiscard]] std::string source(TransactionIndex t) const {
+    return t == kInitialWriter ? "the initial state" : name(t);
+  }
   [[nodiscard]] std::string key(KeyIndex key) const { return to_text(table_.key_name(key)); }
 
   [[nodiscard]] TransactionAnomaly describe(const FaultyRead& fault) const {
@@ -280,9 +283,6 @@ class RegisterIsolation {
       for (const ExternalRead& read : reads_.reads_of(t)) {
         const auto [reader, writer] = std::exchange(last[read.key], {t, read.writer});
         if (reader != t || writer == read.writer) continue;
-        const auto source = [this](TransactionIndex from) {
-          return from == kInitialWriter ? "the initial state" : name(from);
-        };
         TransactionAnomaly anomaly{.name = std::string(kNonRepeatableRead),
                                    .text = fmt::format("{} read {} from {} and then from {}", name(t),
                                                        key(read.key), source(writer), source(read.writer)),
@@ -290,8 +290,7 @@ class RegisterIsolation {
                                    .steps = {},
                                    .edges = {},
                                    .key = read.key,
-                                   .weakest = IsolationLevel::kSnapshotIsolation,
-                                   .order = SessionOrder::kNone};
+                                   .weakest = IsolationLevel::kSnapshotIsolation};
         for (const TransactionIndex from : {writer, read.writer}) {
           if (from == kInitialWriter) continue;
           anomaly.transactions.push_back(from);
@@ -314,15 +313,13 @@ class RegisterIsolation {
         TransactionAnomaly anomaly{
             .name = "lost-update",
             .text = fmt::format("{} and {} both read {} from {} and wrote it", name(place->second), name(t),
-                                key(read.key),
-                                read.writer == kInitialWriter ? "the initial state" : name(read.writer)),
+                                key(read.key), source(read.writer)),
             .transactions = {place->second, t},
             .steps = {},
             .edges = {{place->second, t, Dependency::kRw, read.key},
                       {t, place->second, Dependency::kRw, read.key}},
             .key = {},
-            .weakest = IsolationLevel::kSnapshotIsolation,
-            .order = SessionOrder::kNone};
+            .weakest = IsolationLevel::kSnapshotIsolation};
         // Of all that read this value, the first to write lost nothing. Versions may tell which that is.
         const TransactionIndex second = is_overwritten(read.key, t, place->second) ? place->second : t;
         tally_.add(anomaly.name, anomaly.weakest, second, [&] { return anomaly; });

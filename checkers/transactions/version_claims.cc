@@ -75,9 +75,7 @@ class ClaimReader {
          .transactions = {writer},
          .steps = {},
          .edges = {},
-         .key = one.key,
-         .weakest = IsolationLevel::kReadUncommitted,
-         .order = SessionOrder::kNone});
+         .key = one.key});
   }
 
   void one_for_two(const VersionClaim& claim, TransactionIndex one, TransactionIndex other) {
@@ -88,9 +86,7 @@ class ClaimReader {
          .transactions = {one, other},
          .steps = {},
          .edges = {{one, other, Dependency::kWw, claim.key}, {other, one, Dependency::kWw, claim.key}},
-         .key = {},
-         .weakest = IsolationLevel::kReadUncommitted,
-         .order = SessionOrder::kNone});
+         .key = {}});
   }
 
   const TransactionTable& table_;
