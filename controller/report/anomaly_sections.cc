@@ -19,38 +19,27 @@ std::string example_html(const AnomalyRow& row) {
 }
 
 std::string anomaly_table_html(const Finding& finding) {
-  std::string rows;
+  std::vector<std::vector<std::string>> rows;
   for (const AnomalyRow& row : anomaly_table(finding)) {
     const bool forbidden = std::ranges::find(row.rules_out, finding.checker) != row.rules_out.end();
     const std::string name = escape_html(anomaly_words(row));
-    rows += fmt::format(R"(<tr data-testid="anomaly">{}{}{}{}</tr>)",
-                        table_cell("Anomaly", forbidden ? R"(<span class="bad">)" + name + "</span>" : name),
-                        table_cell("Count", occurrence_words(row)),
-                        table_cell("Rules out", escape_html(ruled_out_words(row))),
-                        table_cell("Example", example_html(row)));
+    rows.push_back({forbidden ? R"(<span class="bad">)" + name + "</span>" : name, occurrence_words(row),
+                    escape_html(ruled_out_words(row)), example_html(row)});
   }
   if (rows.empty()) return "";
-  return fmt::format(
-      R"(<table class="cards"><caption>Anomalies that the {} check found{}</caption><thead><tr>)"
-      R"(<th scope="col">Anomaly</th><th scope="col">Count</th><th scope="col">Rules out</th>)"
-      R"(<th scope="col">Example</th></tr></thead><tbody>{}</tbody></table>)",
-      escape_html(finding.checker), finding.verdict == Verdict::kValid ? ". It allows all of them" : "",
-      rows);
+  return cards_table(fmt::format("Anomalies that the {} check found{}", escape_html(finding.checker),
+                                 finding.verdict == Verdict::kValid ? ". It allows all of them" : ""),
+                     {"Anomaly", "Count", "Rules out", "Example"}, rows, "anomaly");
 }
 
 std::string replica_table_html(const LostWrites& counts) {
-  std::string rows;
-  for (const ReplicaLoss& replica : counts.replicas) {
-    rows += fmt::format(R"(<tr data-testid="replica-loss">{}{}{}</tr>)",
-                        table_cell("Node", escape_html(replica.node)),
-                        table_cell("Missing", share_words(replica.missing, replica.acknowledged)),
-                        table_cell("Writes", escape_html(missing_words(replica))));
-  }
+  std::vector<std::vector<std::string>> rows;
+  for (const ReplicaLoss& replica : counts.replicas)
+    rows.push_back({escape_html(replica.node), share_words(replica.missing, replica.acknowledged),
+                    escape_html(missing_words(replica))});
   if (rows.empty()) return "";
-  return R"(<table class="cards"><caption>Acknowledged writes that each node's last reads lacked</caption>)"
-         R"(<thead><tr><th scope="col">Node</th><th scope="col">Missing</th><th scope="col">Writes</th></tr>)"
-         "</thead><tbody>" +
-         rows + "</tbody></table>";
+  return cards_table("Acknowledged writes that each node's last reads lacked", {"Node", "Missing", "Writes"},
+                     rows, "replica-loss");
 }
 
 }  // namespace

@@ -116,23 +116,19 @@ SectionContent application_section(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   if (info.components.empty()) return {};
   const std::vector<ApplicationPart> parts = application_parts(info, facts.faults);
-  std::string rows;
+  std::vector<std::vector<std::string>> rows;
   for (const ApplicationPart& part : parts) {
     const bool is_component = part.to.empty();
-    rows += "<tr>" + table_cell("Part", svg::escape_html(part.name())) +
-            table_cell("Replicas", is_component ? node_list_words(part.component->nodes) : "") +
-            table_cell("Faults", svg::escape_html(faults_words(part))) +
-            table_cell("Restarts", is_component ? std::to_string(part.component->restarts) : "") + "</tr>";
+    rows.push_back({svg::escape_html(part.name()), is_component ? node_list_words(part.component->nodes) : "",
+                    svg::escape_html(faults_words(part)),
+                    is_component ? std::to_string(part.component->restarts) : ""});
   }
   return {
       "The application",
-      fmt::format(
-          R"(<div class="scroll">{}</div><table class="cards"><caption>A thick box takes the requests. )"
-          R"(An arrow is a TCP connection that an agent saw. A coloured part met a fault. Restarts are those of the restart )"
-          R"(policy, not of a fault.</caption><thead><tr><th scope="col">Part</th>)"
-          R"(<th scope="col">Replicas</th><th scope="col">Faults</th><th scope="col">Restarts</th>)"
-          R"(</tr></thead><tbody>{}</tbody></table>)",
-          draw_application(info, parts), rows)};
+      fmt::format(R"(<div class="scroll">{}</div>)", draw_application(info, parts)) +
+          cards_table("A thick box takes the requests. An arrow is a TCP connection that an agent saw. A "
+                      "coloured part met a fault. Restarts are those of the restart policy, not of a fault.",
+                      {"Part", "Replicas", "Faults", "Restarts"}, rows)};
 }
 
 }  // namespace ordeal::report

@@ -9,19 +9,6 @@
 namespace ordeal::report {
 namespace {
 
-Outcome outcome_of(const HistoryTable& history, std::size_t complete) {
-  switch (history.type(complete)) {
-    case OpType::kOk:
-      return Outcome::kOk;
-    case OpType::kFail:
-      return Outcome::kFail;
-    case OpType::kInfo:
-    case OpType::kInvoke:
-      return Outcome::kInfo;
-  }
-  return Outcome::kInfo;
-}
-
 std::vector<DigestOperation> list_operations(const HistoryTable& history) {
   const std::vector<OperationRow> rows = history.operations();
   std::vector<DigestOperation> operations;
@@ -33,7 +20,8 @@ std::vector<DigestOperation> list_operations(const HistoryTable& history) {
     if (!row.completed()) continue;
     const Op invoke = history.op(row.invoke);
     operation.complete = row.complete;
-    operation.outcome = outcome_of(history, row.complete);
+    if (history.type(row.complete) == OpType::kOk) operation.outcome = Outcome::kOk;
+    if (history.type(row.complete) == OpType::kFail) operation.outcome = Outcome::kFail;
     operation.latency = history.time(row.complete) - invoke.intended.value_or(invoke.time);
   }
   return operations;
@@ -51,13 +39,8 @@ std::uint32_t assign_lanes(const HistoryTable& history, std::vector<DigestOperat
       free.insert(retiring.begin()->second);
       retiring.erase(retiring.begin());
     }
-    const ProcessId process = history.process(operation.invoke);
-    auto it = lane_of.find(process);
-    if (it == lane_of.end()) {
-      const std::uint32_t lane = free.empty() ? lanes++ : *free.begin();
-      free.erase(lane);
-      it = lane_of.emplace(process, lane).first;
-    }
+    const auto [it, is_new] = lane_of.try_emplace(history.process(operation.invoke));
+    if (is_new) it->second = free.empty() ? lanes++ : free.extract(free.begin()).value();
     operation.lane = it->second;
     if (operation.outcome == Outcome::kInfo && operation.complete)
       retiring.emplace(*operation.complete, it->second);

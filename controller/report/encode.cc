@@ -2,7 +2,18 @@
 
 #include <fmt/format.h>
 
+#include "common/text_parts.h"
+
 namespace ordeal::report {
+
+namespace {
+
+/// Nothing for an empty value.
+std::string optional_attribute(std::string_view name, std::string_view value) {
+  return value.empty() ? "" : fmt::format(R"( {}="{}")", name, value);
+}
+
+}  // namespace
 
 std::string escape_script(std::string_view json) {
   std::string out;
@@ -22,15 +33,7 @@ std::string shell_word(std::string_view bytes) {
   constexpr std::string_view kPlain =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:=,+@%-";
   if (!bytes.empty() && bytes.find_first_not_of(kPlain) == std::string_view::npos) return std::string(bytes);
-  std::string out = "'";
-  for (const char c : bytes) {
-    if (c == '\'') {
-      out += "'\\''";
-    } else {
-      out += c;
-    }
-  }
-  return out + "'";
+  return "'" + replace_all(std::string(bytes), "'", "'\\''") + "'";
 }
 
 std::string clip(std::string_view utf8, std::size_t characters) {
@@ -53,17 +56,24 @@ std::string command_words(const std::vector<std::string>& words) {
 }
 
 std::string cards_table(std::string_view caption, const std::vector<std::string>& heads,
-                        const std::vector<std::vector<std::string>>& rows) {
-  std::string html = R"(<table class="cards">)";
+                        const std::vector<std::vector<std::string>>& rows, std::string_view row_id,
+                        std::string_view classes) {
+  std::string html = "<table" + optional_attribute("class", classes) + ">";
   html += caption.empty() ? "<thead><tr>" : fmt::format("<caption>{}</caption><thead><tr>", caption);
   for (const std::string& head : heads) html += fmt::format(R"(<th scope="col">{}</th>)", head);
   html += "</tr></thead><tbody>";
   for (const auto& row : rows) {
-    html += "<tr>";
+    html += "<tr" + optional_attribute("data-testid", row_id) + ">";
     for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(heads[i], row[i]);
     html += "</tr>";
   }
   return html + "</tbody></table>";
+}
+
+std::string definition_html(std::string_view term, std::string_view html, std::string_view id) {
+  if (html.empty()) return "";
+  return fmt::format("<div><dt>{}</dt><dd{}>{}</dd></div>", term, optional_attribute("data-testid", id),
+                     html);
 }
 
 }  // namespace ordeal::report

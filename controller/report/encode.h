@@ -22,8 +22,14 @@ using svg::escape_html;
 /// A cell of a table's row: `html` as it is, a dash when there is nothing; the label heads it on narrow
 /// screens.
 [[nodiscard]] std::string table_cell(std::string_view label, std::string_view html);
-/// A table of such cells. All arguments are HTML. An empty caption is left out.
+/// A table of such cells. All arguments are HTML. An empty caption is left out. `row_id` is the `data-testid`
+/// of each row.
 [[nodiscard]] std::string cards_table(std::string_view caption, const std::vector<std::string>& heads,
-                                      const std::vector<std::vector<std::string>>& rows);
+                                      const std::vector<std::vector<std::string>>& rows,
+                                      std::string_view row_id = "", std::string_view classes = "cards");
+
+/// An entry of a description list, with `id` as the `data-testid` of `html`. Nothing if `html` is empty.
+[[nodiscard]] std::string definition_html(std::string_view term, std::string_view html,
+                                          std::string_view id = "");
 
 }  // namespace ordeal::report

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 namespace ordeal::report {
 namespace {
@@ -29,6 +30,15 @@ std::vector<Event> events_of(const std::vector<Span*>& spans) {
   }
   std::ranges::sort(events, {}, &Event::position);
   return events;
+}
+
+void assign_lanes(const HistoryTable& history, const std::vector<Span*>& spans, EventAxis& axis) {
+  std::map<ProcessId, std::vector<Span*>> by_process;
+  for (Span* span : spans) by_process[history.process(span->invoke)].push_back(span);
+  for (const auto& [process, own] : by_process) {
+    for (Span* span : own) span->lane = axis.lanes.size();
+    axis.lanes.push_back(lane_name(process));
+  }
 }
 
 /// A longer wait is drawn wider, but by its order of magnitude alone.
@@ -189,6 +199,10 @@ double EventAxis::head() const {
   return 8 + kBandLabelHeight * static_cast<double>(band_rows);
 }
 
+std::string lane_name(ProcessId process) {
+  return process == kNemesisProcess ? "faults" : fmt::format("p{}", process);
+}
+
 double text_width(std::string_view utf8) {
   double characters = 0;
   for (const char c : utf8) {
@@ -205,6 +219,7 @@ EventAxis place_spans(const HistoryTable& history, const std::vector<Span*>& spa
                       const std::vector<FaultRecord>& faults, std::uint32_t nodes, double width_min) {
   constexpr double kStretchMax = 4;
   EventAxis axis;
+  assign_lanes(history, spans, axis);
   std::vector<Mark> marks = place_events(history, spans, 1, axis);
   if (axis.width < width_min)
     marks = place_events(history, spans, std::min(kStretchMax, width_min / axis.width), axis);

@@ -21,6 +21,7 @@ struct Span {
   double room = 0;          ///< the least width
   double left = 0;
   double right = 0;
+  std::size_t lane = 0;
 };
 
 struct Tick {
@@ -39,6 +40,7 @@ struct Band {
 };
 
 struct EventAxis {
+  std::vector<std::string> lanes;  ///< their names, one for each process
   std::vector<Tick> ticks;
   std::vector<Band> bands;          ///< the faults between the first and the last event
   std::size_t band_rows = 0;        ///< that their names take
@@ -56,11 +58,14 @@ inline constexpr double kGutter = 52;
 /// Height of the row of times below the lanes.
 inline constexpr double kAxisHeight = 26;
 
+/// The name of a process's lane: "p3", or "faults" for the nemesis.
+[[nodiscard]] std::string lane_name(ProcessId process);
+
 /// Characters as the font sees them.
 [[nodiscard]] double text_width(std::string_view utf8);
 
-/// Puts the operations in their places, and makes the axis for them. Gaps grow until the figure is about
-/// `width_min` wide. Requires: `spans` is not empty.
+/// Gives the operations their lanes and places, and makes the axis for them. Gaps grow until the figure is
+/// about `width_min` wide. Requires: `spans` is not empty.
 [[nodiscard]] EventAxis place_spans(const HistoryTable& history, const std::vector<Span*>& spans,
                                     const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                     double width_min = 0);

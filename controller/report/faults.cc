@@ -9,7 +9,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <numeric>
 #include <set>
 #include <string_view>
 
@@ -37,14 +36,11 @@ NodeId node_of(const Value& value) {
   return value.as_string() == nullptr ? kNoNode : parse_node_name(*value.as_string());
 }
 
-std::optional<TimeBounds> bounds_of(const Op& op) {
-  const Value* earliest = op.value.find("earliest");
-  const Value* latest = op.value.find("latest");
-  if (earliest == nullptr || latest == nullptr || earliest->as_int() == nullptr ||
-      latest->as_int() == nullptr) {
-    return TimeBounds{op.time, op.time};
-  }
-  return TimeBounds{nanoseconds(*earliest->as_int()), nanoseconds(*latest->as_int())};
+TimeBounds bounds_of(const Op& op) {
+  const auto earliest = integer_member(op.value, "earliest");
+  const auto latest = integer_member(op.value, "latest");
+  return earliest && latest ? TimeBounds{Duration(*earliest), Duration(*latest)}
+                            : TimeBounds{op.time, op.time};
 }
 
 Value measured_of(const Op& op) {
@@ -52,25 +48,25 @@ Value measured_of(const Op& op) {
   return measured == nullptr ? Value() : *measured;
 }
 
+/// The pairs of nodes in a member, without its other items. None: it is not a list.
+std::optional<std::vector<Cut>> pairs_in(const Value& owner, std::string_view name) {
+  const Value* member = owner.find(name);
+  if (member == nullptr || member->as_list() == nullptr) return std::nullopt;
+  std::vector<Cut> pairs;
+  for (const Value& item : *member->as_list()) {
+    const Value::List* ends = item.as_list();
+    if (ends != nullptr && ends->size() == 2) pairs.push_back({node_of((*ends)[0]), node_of((*ends)[1])});
+  }
+  return pairs;
+}
+
 void read_targets(const Value& value, FaultRecord& fault) {
   std::set<NodeId> struck;
-  if (const Value* cuts = value.find("cuts"); cuts != nullptr && cuts->as_list() != nullptr) {
-    fault.cuts.clear();
-    for (const Value& cut : *cuts->as_list()) {
-      const Value::List* pair = cut.as_list();
-      if (pair == nullptr || pair->size() != 2) continue;
-      fault.cuts.push_back({node_of((*pair)[0]), node_of((*pair)[1])});
-      struck.insert({fault.cuts.back().from, fault.cuts.back().to});
-    }
+  if (auto cuts = pairs_in(value, "cuts")) {
+    fault.cuts = *std::move(cuts);
+    for (const Cut& cut : fault.cuts) struck.insert({cut.from, cut.to});
   }
-  if (const Value* links = value.find("links"); links != nullptr && links->as_list() != nullptr) {
-    fault.links.clear();
-    for (const Value& link : *links->as_list()) {
-      const Value::List* pair = link.as_list();
-      if (pair != nullptr && pair->size() == 2)
-        fault.links.push_back({node_of((*pair)[0]), node_of((*pair)[1])});
-    }
-  }
+  if (auto links = pairs_in(value, "links")) fault.links = *std::move(links);
   for (const Value& node : detail_list(value, "nodes")) struck.insert(node_of(node));
   if (const Value* shape = value.find("shape"); shape != nullptr && shape->as_string() != nullptr)
     fault.shape = *shape->as_string();
@@ -105,8 +101,7 @@ void follow_start(const Op& op, const std::string& kind, std::vector<FaultRecord
     fault.kind = kind;
     fault.asked = op.time;
     fault.is_restart = op.value.find("restart") != nullptr;
-    if (const Value* event = op.value.find("event"); event != nullptr && event->as_int() != nullptr)
-      fault.event = static_cast<std::size_t>(*event->as_int());
+    if (const auto event = integer_member(op.value, "event")) fault.event = static_cast<std::size_t>(*event);
     if (const Value* node = op.value.find("that_node")) fault.that_node = node_of(*node);
     if (const Value* call = op.value.find("file_call")) fault.call = *call;
     faults.push_back(std::move(fault));
@@ -165,45 +160,26 @@ void add_downtime(const NodeDowntime& down, std::vector<FaultRecord>& faults) {
   if (cause != faults.rend()) cause->downtimes.push_back(down);
 }
 
-/// The group of each node, where two nodes are in one group when both directions between them are open.
-std::vector<std::size_t> groups_of(const std::set<Cut>& cuts, std::uint32_t nodes) {
-  std::vector<std::size_t> group(nodes);
-  std::iota(group.begin(), group.end(), std::size_t{0});
-  for (std::uint32_t a = 0; a < nodes; ++a) {
-    for (std::uint32_t b = 0; b < nodes; ++b) {
-      const NodeId from(a + 1);
-      const NodeId to(b + 1);
-      if (a == b || cuts.contains({from, to}) || cuts.contains({to, from})) continue;
-      const std::size_t old = group[b];
-      for (std::size_t& g : group) {
-        if (g == old) g = group[a];
+/// "n1 | n2 n3", where two nodes are in one group when both directions between them are open. Empty unless
+/// there are as many cuts as directions between the groups.
+std::string list_groups(const std::set<Cut>& cuts, std::uint32_t nodes) {
+  std::vector<std::string> groups;
+  std::set<NodeId> placed;
+  std::size_t across = 0;
+  for (NodeId first(1); first.value() <= nodes; ++first) {
+    if (!placed.insert(first).second) continue;
+    std::vector<NodeId> group = {first};
+    for (std::size_t i = 0; i < group.size(); ++i) {
+      for (NodeId other(1); other.value() <= nodes; ++other) {
+        const bool open = !cuts.contains({group[i], other}) && !cuts.contains({other, group[i]});
+        if (open && placed.insert(other).second) group.push_back(other);
       }
     }
+    std::ranges::sort(group);
+    groups.push_back(node_list_words(group));
+    across += group.size() * (nodes - group.size());
   }
-  return group;
-}
-
-bool parts_into(const std::set<Cut>& cuts, const std::vector<std::size_t>& group) {
-  std::size_t across = 0;
-  for (std::size_t a = 0; a < group.size(); ++a) {
-    for (std::size_t b = 0; b < group.size(); ++b) across += group[a] != group[b] ? 1 : 0;
-  }
-  return across > 0 && across == cuts.size();
-}
-
-std::string list_groups(const std::vector<std::size_t>& group) {
-  std::string text;
-  std::set<std::size_t> listed;
-  for (const std::size_t g : group) {
-    if (!listed.insert(g).second) continue;
-    if (!text.empty()) text += " | ";
-    std::vector<NodeId> members;
-    for (std::size_t n = 0; n < group.size(); ++n) {
-      if (group[n] == g) members.emplace_back(static_cast<std::uint32_t>(n + 1));
-    }
-    text += node_list_words(members);
-  }
-  return text;
+  return across > 0 && across == cuts.size() ? fmt::to_string(fmt::join(groups, " | ")) : "";
 }
 
 std::string list_links(const std::vector<Cut>& links) {
@@ -217,8 +193,7 @@ std::string list_links(const std::vector<Cut>& links) {
 
 std::string list_cuts(const FaultRecord& fault, std::uint32_t nodes) {
   const std::set<Cut> cuts(fault.cuts.begin(), fault.cuts.end());
-  const std::vector<std::size_t> group = groups_of(cuts, nodes);
-  if (parts_into(cuts, group)) return list_groups(group);
+  if (std::string groups = list_groups(cuts, nodes); !groups.empty()) return groups;
   if (std::string ring = ring_words(fault.cuts); !ring.empty()) return ring;
   constexpr std::size_t kListedMax = 4;
   if (cuts.size() > kListedMax)
@@ -327,18 +302,10 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
 }
 
 std::optional<MeasuredCuts> measured_cuts(const Value& measured) {
-  const Value* pairs = measured.find("pairs");
-  const Value* cuts = measured.find("cut");
-  if (pairs == nullptr || pairs->as_int() == nullptr || cuts == nullptr || cuts->as_list() == nullptr)
-    return std::nullopt;
-  MeasuredCuts result;
-  result.pairs = *pairs->as_int();
-  for (const Value& item : *cuts->as_list()) {
-    const Value::List* pair = item.as_list();
-    if (pair == nullptr || pair->size() != 2) return std::nullopt;
-    result.cuts.insert({node_of((*pair)[0]), node_of((*pair)[1])});
-  }
-  return result;
+  const auto pairs = integer_member(measured, "pairs");
+  const auto cuts = pairs_in(measured, "cut");
+  if (!pairs || !cuts || cuts->size() != detail_list(measured, "cut").size()) return std::nullopt;
+  return MeasuredCuts{{cuts->begin(), cuts->end()}, *pairs};
 }
 
 std::string describe_measured(const Value& measured) {
@@ -365,10 +332,14 @@ const Value::Map& totals_of(const FaultRecord& fault) {
   return fault.began && nodes != nullptr ? *nodes : none;
 }
 
+std::optional<std::int64_t> integer_member(const Value& owner, std::string_view name) {
+  const Value* member = owner.find(name);
+  return member != nullptr && member->as_int() != nullptr ? std::optional(*member->as_int()) : std::nullopt;
+}
+
 std::optional<std::uint64_t> counter_in(const Value& counters, std::string_view name) {
-  const Value* count = counters.find(name);
-  if (count == nullptr || count->as_int() == nullptr) return std::nullopt;
-  return static_cast<std::uint64_t>(std::max<std::int64_t>(*count->as_int(), 0));
+  const auto count = integer_member(counters, name);
+  return count ? std::optional<std::uint64_t>(std::max<std::int64_t>(*count, 0)) : std::nullopt;
 }
 
 std::optional<std::uint64_t> total_of(const FaultRecord& fault, std::string_view name) {
@@ -385,11 +356,9 @@ std::string describe_damage(const FaultRecord& fault) {
   for (const auto& [node, counters] : totals_of(fault)) {
     const Value* files = counters.find("damaged");
     if (files == nullptr || files->as_list() == nullptr) continue;
-    std::vector<std::string> names;
-    for (const Value& file : *files->as_list()) {
-      if (file.as_string() != nullptr && names.size() < kFilesNamedMax)
-        names.push_back(printable(*file.as_string()));
-    }
+    std::vector<std::string> names = detail_texts(counters, "damaged");
+    names.resize(std::min(names.size(), kFilesNamedMax));
+    for (std::string& name : names) name = printable(name);
     const std::uint64_t all = counter_in(counters, "damaged_files").value_or(0);
     text += fmt::format(
         "{}{}{} on {}", text.empty() ? "" : "; ", fmt::join(names, ", "),

@@ -89,6 +89,8 @@ struct MeasuredCuts {
 /// The counters of each node. They are counted at the end of a fault, and until then the probe's own stand
 /// in.
 [[nodiscard]] const Value::Map& totals_of(const FaultRecord& fault);
+/// None: the member is absent, or is not an integer.
+[[nodiscard]] std::optional<std::int64_t> integer_member(const Value& owner, std::string_view name);
 [[nodiscard]] std::optional<std::uint64_t> counter_in(const Value& counters, std::string_view name);
 /// None: no node has this counter.
 [[nodiscard]] std::optional<std::uint64_t> total_of(const FaultRecord& fault, std::string_view name);

@@ -94,22 +94,18 @@ std::string reasons_table(const ReportFacts& facts) {
   if (groups.empty()) return "<p>Every operation succeeded.</p>";
   std::vector<std::pair<std::pair<std::string, std::string>, Group>> sorted(groups.begin(), groups.end());
   std::ranges::stable_sort(sorted, std::greater(), [](const auto& each) { return each.second.count; });
-  std::string rows;
+  std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < std::min(kGroupsMax, sorted.size()); ++i) {
     const auto& [name, group] = sorted[i];
-    rows += "<tr>" + table_cell("Outcome", name.first) +
-            table_cell("Reason", name.second.empty() ? "(none given)" : escape_html(name.second)) +
-            table_cell("Nodes", nodes_words(group)) + table_cell("Count", count_words(group.count)) +
-            table_cell("First", moment_words(group.first)) + table_cell("Last", moment_words(group.last)) +
-            "</tr>";
+    rows.push_back({name.first, name.second.empty() ? "(none given)" : escape_html(name.second),
+                    nodes_words(group), count_words(group.count), moment_words(group.first),
+                    moment_words(group.last)});
   }
-  const std::string more = sorted.size() > kGroupsMax ? fmt::format("<p>{} more reasons are not listed.</p>",
-                                                                    sorted.size() - kGroupsMax)
-                                                      : "";
-  return R"(<table class="cards"><caption>Operations that did not succeed, by reason</caption><thead><tr><th scope="col">Outcome</th>)"
-         R"(<th scope="col">Reason</th><th scope="col">Nodes</th><th scope="col">Count</th><th scope="col">First</th>)"
-         R"(<th scope="col">Last</th></tr></thead><tbody>)" +
-         rows + "</tbody></table>" + more;
+  std::string html = cards_table("Operations that did not succeed, by reason",
+                                 {"Outcome", "Reason", "Nodes", "Count", "First", "Last"}, rows);
+  if (sorted.size() > kGroupsMax)
+    html += fmt::format("<p>{} more reasons are not listed.</p>", sorted.size() - kGroupsMax);
+  return html;
 }
 
 }  // namespace ordeal::report

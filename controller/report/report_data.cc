@@ -100,18 +100,15 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
           {"packed", pack(columns.bytes() + texts.joined())}};
 }
 
-template <class Number>
-Value::List numbers_json(const std::vector<Number>& numbers) {
-  Value::List out;
-  for (const Number number : numbers) out.emplace_back(static_cast<std::int64_t>(number));
-  return out;
-}
-
 Value::Map slices_json(const Slices& slices) {
-  return {{"width_ns", slices.width.ns()},     {"ok", numbers_json(slices.ok)},
-          {"fail", numbers_json(slices.fail)}, {"info", numbers_json(slices.info)},
-          {"p50", numbers_json(slices.p50)},   {"p95", numbers_json(slices.p95)},
-          {"p99", numbers_json(slices.p99)},   {"longest", numbers_json(slices.longest)}};
+  return {{"width_ns", slices.width.ns()},
+          {"ok", JsonFields::value_of(slices.ok)},
+          {"fail", JsonFields::value_of(slices.fail)},
+          {"info", JsonFields::value_of(slices.info)},
+          {"p50", JsonFields::value_of(slices.p50)},
+          {"p95", JsonFields::value_of(slices.p95)},
+          {"p99", JsonFields::value_of(slices.p99)},
+          {"longest", JsonFields::value_of(slices.longest)}};
 }
 
 Value::List faults_json(const ReportData& data) {

@@ -40,21 +40,17 @@ std::string round_logs_html(const RoundResult& round, const ReportInput& input) 
   return html + "</div>";
 }
 
-std::string round_row_html(const RoundResult& round, std::string_view logs_link) {
+std::vector<std::string> round_row(const RoundResult& round, std::string_view logs_link) {
   constexpr std::array kTags = {"valid", "unknown", "invalid"};  // By RoundOutcome.
-  RoundCells cells = round_cells(round);
-  for (std::string& cell : cells) cell = escape_html(cell);
+  std::vector<std::string> cells;
+  for (const std::string& cell : round_cells(round)) cells.push_back(escape_html(cell));
   cells.back() =
       fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
                   kTags.at(static_cast<std::size_t>(round.outcome)), cells.back(), escape_html(round.why));
-  std::string html = R"(<tr data-testid="round">)";
-  for (std::size_t i = 0; i < cells.size(); ++i) html += table_cell(kRoundColumns.at(i), cells.at(i));
-  return html +
-         table_cell(
-             "see",
-             fmt::format(R"(<a href="#timeline" data-from="{0:.3f}" data-to="{1:.3f}">at {0:.1f} s</a> {2})",
-                         round.began.seconds(), round.ended.seconds(), logs_link)) +
-         "</tr>";
+  cells.push_back(
+      fmt::format(R"(<a href="#timeline" data-from="{0:.3f}" data-to="{1:.3f}">at {0:.1f} s</a> {2})",
+                  round.began.seconds(), round.ended.seconds(), logs_link));
+  return cells;
 }
 
 }  // namespace
@@ -63,23 +59,22 @@ SectionContent rounds_section(const ReportFacts& facts) {
   if (facts.verdict.rounds.empty()) return {};
   const std::string whole = whole_log_links(facts.input);
   const std::string whole_link = whole.empty() ? "" : R"(<a href="#whole-logs">whole logs</a>)";
-  std::string rows;
+  std::vector<std::vector<std::string>> rows;
   std::string logs;
   for (const RoundResult& round : worst_first(facts.verdict.rounds)) {
     const std::string own = round_logs_html(round, facts.input);
-    rows += round_row_html(
-        round, own.empty() ? whole_link : fmt::format(R"(<a href="#round-{}">logs</a>)", round.number));
+    rows.push_back(round_row(
+        round, own.empty() ? whole_link : fmt::format(R"(<a href="#round-{}">logs</a>)", round.number)));
     logs += own;
   }
-  std::string head;
-  for (const std::string_view name : kRoundColumns) head += fmt::format(R"(<th scope="col">{}</th>)", name);
-  return {
-      round_counts_words(facts.verdict.rounds),
-      fmt::format(
-          R"(<div class="tall"><table class="cards"><caption>The worst come first. Served is the share of requests )"
-          R"(during the fault. Recovery counts from the heal.</caption>)"
-          R"(<thead><tr>{}<th scope="col">see</th></tr></thead><tbody>{}</tbody></table></div>{}{})",
-          head, rows, logs, whole)};
+  std::vector<std::string> heads(kRoundColumns.begin(), kRoundColumns.end());
+  heads.emplace_back("see");
+  const std::string table = cards_table(
+      "The worst come first. Served is the share of requests during the fault. Recovery counts from the "
+      "heal.",
+      heads, rows, "round");
+  return {round_counts_words(facts.verdict.rounds),
+          fmt::format(R"(<div class="tall">{}</div>{}{})", table, logs, whole)};
 }
 
 }  // namespace ordeal::report

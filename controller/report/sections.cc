@@ -30,37 +30,27 @@ std::string not_seen(std::string_view error) {
 
 // --- Timeline ---------------------------------------------------------------------------------------------
 
-bool has_file(const ReportFacts& facts, std::string_view name) {
-  const auto& files = facts.input.files;
-  return std::find(files.begin(), files.end(), name) != files.end();
-}
-
-std::string history_link(const ReportFacts& facts) {
-  if (!has_file(facts, file_names::kHistory)) return "the history";
-  return fmt::format(R"(<a href="./{0}">{0}</a>)", file_names::kHistory);
+/// Empty if the run has no such file.
+std::string file_link(const ReportFacts& facts, std::string_view name) {
+  return std::ranges::count(facts.input.files, name) == 0 ? ""
+                                                          : fmt::format(R"(<a href="./{0}">{0}</a>)", name);
 }
 
 // --- Latency ----------------------------------------------------------------------------------------------
 
-std::string quantile_cell(std::string_view label, std::int64_t ns) {
-  return table_cell(label, ns < 0 ? "–" : length_words(Duration(ns)));
-}
-
 std::string slices_table(const Slices& slices) {
-  std::string rows;
+  const auto latency = [](std::int64_t ns) { return ns < 0 ? "" : length_words(Duration(ns)); };
+  std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < slices.ok.size(); ++i) {
-    rows += "<tr>" + table_cell("From", moment_words(slices.width * static_cast<std::int64_t>(i))) +
-            table_cell("ok", count_words(slices.ok[i])) + table_cell("fail", count_words(slices.fail[i])) +
-            table_cell("info", count_words(slices.info[i])) + quantile_cell("p50", slices.p50[i]) +
-            quantile_cell("p95", slices.p95[i]) + quantile_cell("p99", slices.p99[i]) +
-            quantile_cell("longest", slices.longest[i]) + "</tr>";
+    rows.push_back({moment_words(slices.width * static_cast<std::int64_t>(i)), count_words(slices.ok[i]),
+                    count_words(slices.fail[i]), count_words(slices.info[i]), latency(slices.p50[i]),
+                    latency(slices.p95[i]), latency(slices.p99[i]), latency(slices.longest[i])});
   }
   return fmt::format(
-      R"(<details><summary>Show as a table</summary><div class="scroll tall" tabindex="0" role="group" aria-label="Table of rates and latencies">)"
-      R"(<table><caption>Completed operations and the latency of the ok ones, in intervals of {}</caption><thead><tr><th scope="col">From</th>)"
-      R"(<th scope="col">ok</th><th scope="col">fail</th><th scope="col">info</th><th scope="col">p50</th><th scope="col">p95</th>)"
-      R"(<th scope="col">p99</th><th scope="col">longest</th></tr></thead><tbody>{}</tbody></table></div></details>)",
-      length_words(slices.width), rows);
+      R"(<details><summary>Show as a table</summary><div class="scroll tall" tabindex="0" role="group" aria-label="Table of rates and latencies">{}</div></details>)",
+      cards_table("Completed operations and the latency of the ok ones, in intervals of " +
+                      length_words(slices.width),
+                  {"From", "ok", "fail", "info", "p50", "p95", "p99", "longest"}, rows, "", /*classes=*/""));
 }
 
 // --- Faults -----------------------------------------------------------------------------------------------
@@ -127,18 +117,6 @@ std::string unserved_html(const FaultRecord& fault, const Outages& outages) {
   return words.empty() ? "none" : words;
 }
 
-std::string fault_row(const FaultRecord& fault, std::uint32_t nodes, const Outages& outages) {
-  return fmt::format(
-      R"(<tr data-testid="fault-row">{}{}{}{}{}{}{}{}</tr>)", table_cell("Fault", escape_html(fault.kind)),
-      table_cell("Targets", escape_html(describe_targets(fault, nodes))),
-      table_cell("Requested", moment_words(fault.asked)),
-      table_cell("Took effect", fault.began ? bounds_html(*fault.began) : not_seen(fault.apply_error)),
-      table_cell("Measured", measured_html(fault, nodes)),
-      table_cell("Heal requested", fault.stop_asked ? moment_words(*fault.stop_asked) : "–"),
-      table_cell("Healed", fault.ended ? bounds_html(*fault.ended) : not_seen(fault.heal_error)),
-      table_cell("Outage", unserved_html(fault, outages)));
-}
-
 std::string details_html(const Value& details) {
   const Value::Map* map = details.as_map();
   if (map == nullptr) return details.is_nil() ? "" : escape_html(value_words(details));
@@ -155,21 +133,18 @@ std::string details_html(const Value& details) {
   return html;
 }
 
-std::string definition(std::string_view term, std::string_view html) {
-  return html.empty() ? "" : fmt::format("<div><dt>{}</dt><dd>{}</dd></div>", term, html);
-}
-
 }  // namespace
 
 SectionContent timeline_section(const ReportFacts& facts) {
   const std::size_t total = facts.digest.operations.size();
+  const std::string history = file_link(facts, file_names::kHistory);
   const std::string note =
       facts.shown < total
           ? fmt::format(
                 R"(<p class="notice" data-testid="sampled">To keep this page small, the timeline shows {} of {} )"
                 "operations. It prefers the offending ones and those that did not succeed. "
                 "The rest is in {}. The counts, quantiles and rates include every operation.</p>",
-                count_words(facts.shown), count_words(total), history_link(facts))
+                count_words(facts.shown), count_words(total), history.empty() ? "the history" : history)
           : "";
   return {
       "Timeline",
@@ -188,11 +163,7 @@ SectionContent timeline_section(const ReportFacts& facts) {
 
 SectionContent messages_section(const ReportFacts& facts) {
   if (facts.input.diagram.empty()) return {};
-  const std::string log =
-      has_file(facts, file_names::kMessages)
-          ? fmt::format(R"( <a href="./{0}">{0}</a> lists every message, event and fault.)",
-                        file_names::kMessages)
-          : "";
+  const std::string log = file_link(facts, file_names::kMessages);
   // The simulator's diagram ends with the violation, so its frame opens at the end.
   const bool from_end = facts.input.diagram.find(" data-violation=") != std::string::npos;
   const bool framed = from_end || facts.verdict.verdict != RunVerdict::kInvalid;
@@ -204,20 +175,19 @@ SectionContent messages_section(const ReportFacts& facts) {
           R"(Hover over a label to see its full text.{}</p>)",
           framed ? " diagram" : "", from_end ? " from-end" : "", facts.input.diagram,
           from_end ? "The red line marks the violation. Scroll up for earlier events and the legend. " : "",
-          log)};
+          log.empty() ? "" : " " + log + " lists every message, event and fault.")};
 }
 
 SectionContent latency_section(const ReportFacts& facts) {
   if (!facts.input.timed) return {};
   const LatencyFigures& latency = facts.digest.latency;
-  const std::string figures =
-      latency.count == 0
-          ? "<p>No operation succeeded, so there is no latency to show.</p>"
-          : fmt::format(
-                R"(<dl class="identity"><div><dt>p50</dt><dd data-testid="p50">{}</dd></div><div><dt>p95</dt><dd>{}</dd></div>)"
-                R"(<div><dt>p99</dt><dd data-testid="p99">{}</dd></div><div><dt>longest</dt><dd>{}</dd></div></dl>)",
-                length_words(latency.p50), length_words(latency.p95), length_words(latency.p99),
-                length_words(latency.longest));
+  const std::string figures = latency.count == 0
+                                  ? "<p>No operation succeeded, so there is no latency to show.</p>"
+                                  : R"(<dl class="identity">)" +
+                                        definition_html("p50", length_words(latency.p50), "p50") +
+                                        definition_html("p95", length_words(latency.p95)) +
+                                        definition_html("p99", length_words(latency.p99), "p99") +
+                                        definition_html("longest", length_words(latency.longest)) + "</dl>";
   return {"Rate and latency",
           figures + R"(<div id="rate-view" class="view"></div><div id="latency-view" class="view"></div>)" +
               slices_table(facts.digest.slices)};
@@ -226,22 +196,17 @@ SectionContent latency_section(const ReportFacts& facts) {
 SectionContent leaders_section(const ReportFacts& facts) {
   const std::vector<LeaderInterval>& leaders = facts.input.info.leaders;
   if (leaders.empty()) return {};
-  std::string rows;
-  for (const LeaderInterval& leader : leaders) {
-    rows += "<tr>" + table_cell("Term or ballot", fmt::format("{}", leader.term)) +
-            table_cell("Leader", node_name(leader.node)) + table_cell("From", moment_words(leader.from)) +
-            table_cell("To", moment_words(leader.to)) +
-            table_cell("Duration", length_words(leader.to - leader.from)) + "</tr>";
-  }
-  return {
-      "Leaders",
-      R"(<p class="lead">Each node reported its own role. Two leaders at once are not a violation by )"
-      "themselves, because an isolated leader may not know yet that it was "
-      "replaced.</p><details><summary>" +
-          count_words(leaders.size(), "period of leadership", "periods of leadership") +
-          R"(</summary><table class="cards"><caption>Leaders by term</caption><thead><tr><th scope="col">Term or ballot</th>)"
-          R"(<th scope="col">Leader</th><th scope="col">From</th><th scope="col">To</th><th scope="col">Duration</th></tr></thead><tbody>)" +
-          rows + "</tbody></table></details>"};
+  std::vector<std::vector<std::string>> rows;
+  for (const LeaderInterval& leader : leaders)
+    rows.push_back({fmt::to_string(leader.term), node_name(leader.node), moment_words(leader.from),
+                    moment_words(leader.to), length_words(leader.to - leader.from)});
+  return {"Leaders",
+          R"(<p class="lead">Each node reported its own role. Two leaders at once are not a violation by )"
+          "themselves, because an isolated leader may not know yet that it was "
+          "replaced.</p><details><summary>" +
+              count_words(leaders.size(), "period of leadership", "periods of leadership") + "</summary>" +
+              cards_table("Leaders by term", {"Term or ballot", "Leader", "From", "To", "Duration"}, rows) +
+              "</details>"};
 }
 
 SectionContent faults_section(const ReportFacts& facts) {
@@ -249,70 +214,66 @@ SectionContent faults_section(const ReportFacts& facts) {
   const std::vector<Finding>& findings = facts.input.findings;
   const auto measured = std::ranges::find(findings, "availability", &Finding::checker);
   const Outages outages = measured == findings.end() ? Outages() : read_outages(measured->details);
-  std::string rows;
-  for (const FaultRecord& fault : facts.faults) rows += fault_row(fault, facts.input.info.nodes, outages);
+  std::vector<std::vector<std::string>> rows;
+  const std::uint32_t nodes = facts.input.info.nodes;
+  for (const FaultRecord& fault : facts.faults) {
+    rows.push_back({escape_html(fault.kind), escape_html(describe_targets(fault, nodes)),
+                    moment_words(fault.asked),
+                    fault.began ? bounds_html(*fault.began) : not_seen(fault.apply_error),
+                    measured_html(fault, nodes), fault.stop_asked ? moment_words(*fault.stop_asked) : "",
+                    fault.ended ? bounds_html(*fault.ended) : not_seen(fault.heal_error),
+                    unserved_html(fault, outages)});
+  }
   const std::string heal = facts.input.info.environment.empty() ? ""
                            : facts.input.summary.healed
                                ? "<p>After the load, all faults were healed. A probe of every node and "
                                  "link verified this.</p>"
                                : R"(<p class="bad">The final heal could not be verified.</p>)";
-  return {
-      "Faults",
-      R"(<p class="lead">A probe verifies that each fault took effect, and later that it was healed. A )"
-      "range of times gives the earliest and the latest possible moment. In a grid, rows are senders, "
-      "columns are receivers, and a filled square is a blocked direction. Outage is the longest time "
-      "without an answer before the next fault.</p>"
-      R"(<table class="cards faults"><caption>Faults in order of injection</caption><thead><tr><th scope="col">Fault</th><th scope="col">Targets</th>)"
-      R"(<th scope="col">Requested</th><th scope="col">Took effect</th><th scope="col">Measured</th><th scope="col">Heal requested</th>)"
-      R"(<th scope="col">Healed</th><th scope="col">Outage</th></tr></thead><tbody>)" +
-          rows + "</tbody></table>" + heal};
+  return {"Faults",
+          R"(<p class="lead">A probe verifies that each fault took effect, and later that it was healed. A )"
+          "range of times gives the earliest and the latest possible moment. In a grid, rows are senders, "
+          "columns are receivers, and a filled square is a blocked direction. Outage is the longest time "
+          "without an answer before the next fault.</p>" +
+              cards_table("Faults in order of injection",
+                          {"Fault", "Targets", "Requested", "Took effect", "Measured", "Heal requested",
+                           "Healed", "Outage"},
+                          rows, "fault-row", "cards faults") +
+              heal};
 }
 
 SectionContent checks_section(const ReportFacts& facts) {
-  std::string rows;
+  std::vector<std::vector<std::string>> rows;
   for (const Finding& finding : facts.input.findings) {
-    rows += fmt::format(
-        R"(<tr data-testid="finding">{}{}{}</tr>)", table_cell("Checker", escape_html(finding.checker)),
-        table_cell("Verdict", fmt::format(R"(<span class="tag {0}">{0}</span>)", to_text(finding.verdict))),
-        table_cell("Finding", escape_html(finding.why) + "<div class=\"facts\">" +
-                                  details_html(finding.details) + "</div>"));
+    rows.push_back(
+        {escape_html(finding.checker),
+         fmt::format(R"(<span class="tag {0}">{0}</span>)", to_text(finding.verdict)),
+         escape_html(finding.why) + R"(<div class="facts">)" + details_html(finding.details) + "</div>"});
   }
   if (rows.empty()) return {"Checks", "<p>No checker ran on this history.</p>"};
-  return {
-      "Checks",
-      R"(<table class="cards"><caption>The result of each checker</caption><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th>)"
-      R"(<th scope="col">Finding</th></tr></thead><tbody>)" +
-          rows + "</tbody></table>"};
+  return {"Checks",
+          cards_table("The result of each checker", {"Checker", "Verdict", "Finding"}, rows, "finding")};
 }
 
 SectionContent machine_section(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   const MachineInfo& machine = info.machine;
   std::string html = "<dl class=\"identity\">";
-  html += definition("Cores", machine.cores == 0 ? "" : fmt::format("{}", machine.cores));
-  html += definition("Memory", machine.memory_bytes == 0 ? "" : bytes_words(machine.memory_bytes));
-  html += definition("Kernel", escape_html(machine.kernel));
-  html += definition("Operating system", escape_html(machine.distribution));
-  html += definition(
+  html += definition_html("Cores", machine.cores == 0 ? "" : fmt::format("{}", machine.cores));
+  html += definition_html("Memory", machine.memory_bytes == 0 ? "" : bytes_words(machine.memory_bytes));
+  html += definition_html("Kernel", escape_html(machine.kernel));
+  html += definition_html("Operating system", escape_html(machine.distribution));
+  html += definition_html(
       "fdatasync", machine.fdatasync_per_second
                        ? count_words(static_cast<std::uint64_t>(*machine.fdatasync_per_second)) + " a second"
                        : "");
   for (const auto& [what, version] : info.versions)
-    html += definition(escape_html(what), escape_html(version));
-  std::string phases;
-  for (const PhaseSpan& phase : info.phases) {
-    phases += "<tr>" + table_cell("Phase", escape_html(phase.name)) +
-              table_cell("From", moment_words(phase.from)) + table_cell("To", moment_words(phase.to)) +
-              "</tr>";
-  }
+    html += definition_html(escape_html(what), escape_html(version));
   html += "</dl>";
-  if (phases.empty()) return {"Machine and versions", html};
-  return {
-      "Machine and versions",
-      html +
-          R"(<table class="cards"><caption>Phases of the run</caption><thead><tr><th scope="col">Phase</th><th scope="col">From</th>)"
-          R"(<th scope="col">To</th></tr></thead><tbody>)" +
-          phases + "</tbody></table>"};
+  std::vector<std::vector<std::string>> phases;
+  for (const PhaseSpan& phase : info.phases)
+    phases.push_back({escape_html(phase.name), moment_words(phase.from), moment_words(phase.to)});
+  if (!phases.empty()) html += cards_table("Phases of the run", {"Phase", "From", "To"}, phases);
+  return {"Machine and versions", html};
 }
 
 SectionContent plan_section(const ReportFacts& facts) {

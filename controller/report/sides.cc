@@ -101,22 +101,16 @@ std::string sides_text(const std::vector<Split>& splits) {
 
 SectionContent sides_section(const std::vector<Split>& splits) {
   if (splits.empty()) return {};
-  std::string rows;
+  std::vector<std::vector<std::string>> rows;
   for (const Split& split : splits) {
     for (const Side& side : split.sides) {
-      const std::string names = node_list_words(side.nodes) + " ";
-      rows += "<tr>" + table_cell("From", moment_words(split.from)) +
-              table_cell("To", moment_words(split.to)) +
-              table_cell("Side", names + (side.majority ? "(majority)" : "(minority)")) +
-              table_cell("Accepted", accepted_words(side)) + "</tr>";
+      const std::string names = node_list_words(side.nodes) + (side.majority ? " (majority)" : " (minority)");
+      rows.push_back({moment_words(split.from), moment_words(split.to), names, accepted_words(side)});
     }
   }
-  return {
-      "Writes on each side of a partition",
-      R"(<table class="cards"><caption>Writes that began and completed while the partition was active</caption>)"
-      R"(<thead><tr><th scope="col">From</th><th scope="col">To</th><th scope="col">Side</th>)"
-      R"(<th scope="col">Accepted</th></tr></thead><tbody>)" +
-          rows + "</tbody></table>"};
+  return {"Writes on each side of a partition",
+          cards_table("Writes that began and completed while the partition was active",
+                      {"From", "To", "Side", "Accepted"}, rows)};
 }
 
 }  // namespace ordeal::report

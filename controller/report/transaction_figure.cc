@@ -3,7 +3,6 @@
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
 #include "controller/report/transaction_layout.h"
-#include "controller/report/violation_layout.h"
 #include "controller/report/wording.h"
 #include "controller/svg/svg.h"
 

@@ -1,7 +1,5 @@
 #include "controller/report/transaction_layout.h"
 
-#include "controller/report/violation_layout.h"
-
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -147,21 +145,14 @@ class Router {
 TransactionLayout lay_out(const HistoryTable& history, TransactionStory& story,
                           const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
   TransactionLayout layout;
-  std::map<ProcessId, std::size_t> lane_of;
   std::vector<Span*> spans;
   for (StoryTransaction& transaction : story.transactions) {
     transaction.room = width_of(transaction);
-    lane_of[history.process(transaction.invoke)] = 0;
     spans.push_back(&transaction);
   }
   static_cast<EventAxis&>(layout) = place_spans(history, spans, faults, nodes, kWidthMin);
-  for (auto& [process, lane] : lane_of) {
-    lane = layout.lanes.size();
-    layout.lanes.push_back(lane_name(process));
-  }
-  for (const StoryTransaction& transaction : story.transactions) {
-    layout.boxes.push_back({lane_of.at(history.process(transaction.invoke)), 0, height_of(transaction)});
-  }
+  for (const StoryTransaction& transaction : story.transactions)
+    layout.boxes.push_back({transaction.lane, 0, height_of(transaction)});
   const double width = layout.width;
   Router(story, layout).run();
   // A fault that lasted beyond the last event lasts to the edge of the figure.

@@ -30,7 +30,6 @@ struct Route {
 struct TransactionLayout : EventAxis {
   std::vector<Box> boxes;     ///< as the story's transactions
   std::vector<Route> routes;  ///< as its arrows
-  std::vector<std::string> lanes;
   std::vector<double> lane_middle;
   double top = 0;  ///< of what the bands cover
   double bottom = 0;

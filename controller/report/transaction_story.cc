@@ -4,7 +4,6 @@
 #include "controller/report/encode.h"
 #include "controller/report/events.h"
 #include "controller/report/headline/subject.h"
-#include "controller/report/violation_layout.h"
 #include "controller/report/wording.h"
 
 #include <fmt/format.h>
@@ -46,7 +45,11 @@ class StoryTeller {
       number = story_.transactions.size();
       add(invoke);
     }
-    for (const WitnessEdge& edge : edges_) add(edge);
+    for (const WitnessEdge& edge : edges_) {
+      const std::size_t from = number_of_.at(edge.from);
+      const std::size_t to = number_of_.at(edge.to);
+      story_.arrows.push_back({from, to, edge.reason, text_of(edge, from, to)});
+    }
     if (edges_.empty()) mark_key();
     for (StoryTransaction& transaction : story_.transactions) shorten(transaction);
     return std::move(story_);
@@ -139,12 +142,6 @@ class StoryTeller {
 
   [[nodiscard]] const std::string& name(std::size_t transaction) const {
     return story_.transactions[transaction].name;
-  }
-
-  void add(const WitnessEdge& edge) {
-    StoryArrow arrow{number_of_.at(edge.from), number_of_.at(edge.to), edge.reason, {}};
-    arrow.text = text_of(edge, arrow.from, arrow.to);
-    story_.arrows.push_back(std::move(arrow));
   }
 
   std::string text_of(const WitnessEdge& edge, std::size_t from, std::size_t to) {

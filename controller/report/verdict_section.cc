@@ -178,12 +178,6 @@ std::string figures(const ReportFacts& facts) {
   return html + "</dl>";
 }
 
-/// Nothing where `html` is empty.
-std::string fact_html(std::string_view term, std::string_view id, const std::string& html) {
-  if (html.empty()) return "";
-  return fmt::format(R"(<div><dt>{}</dt><dd data-testid="{}">{}</dd></div>)", term, id, html);
-}
-
 std::string version_html(const RunInfo& info, const std::string& program) {
   const auto version = info.versions.find(program);
   return version == info.versions.end() ? "" : escape_html(version->second);
@@ -210,35 +204,32 @@ std::string player_link(const ReportFacts& facts) {
 std::string system_html(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   if (info.environment.empty()) return "";
-  return R"(<dl class="system">)" + fact_html("Player", "player", player_link(facts)) +
-         fact_html("System", "protocol", escape_html(info.protocol)) +
-         fact_html("Version", "version", version_html(info, info.protocol)) +
-         fact_html("Nodes", "nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes)) +
-         fact_html("Workload", "workload", escape_html(info.workload)) +
-         fact_html("Environment", "environment", escape_html(info.environment)) +
-         fact_html("Ordeal", "ordeal-version", version_html(info, "ordeal")) +
-         fact_html("Options", "options", options_html(facts)) + "</dl>";
+  return R"(<dl class="system">)" + definition_html("Player", player_link(facts), "player") +
+         definition_html("System", escape_html(info.protocol), "protocol") +
+         definition_html("Version", version_html(info, info.protocol), "version") +
+         definition_html("Nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes), "nodes") +
+         definition_html("Workload", escape_html(info.workload), "workload") +
+         definition_html("Environment", escape_html(info.environment), "environment") +
+         definition_html("Ordeal", version_html(info, "ordeal"), "ordeal-version") +
+         definition_html("Options", options_html(facts), "options") + "</dl>";
 }
 
 std::string identity(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   const bool ours = !info.environment.empty();
   std::string html = "<dl class=\"identity\">";
-  html += fact_html(ours ? "Plan" : "History", "plan-name", escape_html(info.name));
-  html += fact_html("Seed", "seed", ours ? fmt::format("{}", info.seed) : "");
-  html += fact_html("Nodes", "nodes", ours || info.nodes == 0 ? "" : fmt::format("{}", info.nodes));
-  html += fact_html("Started", "started", ours ? to_iso_text(info.started) : "") + "</dl>";
-  if (!info.repeat.empty()) {
-    html +=
-        fmt::format(R"(<p class="repeat"><span>Run it again</span><code data-testid="repeat">{}</code></p>)",
-                    escape_html(command_words(info.repeat)));
-  }
-  if (!info.inspect.empty()) {
-    html += fmt::format(
-        R"(<p class="repeat"><span>Open a shell before it</span><code data-testid="inspect">{}</code></p>)",
-        escape_html(command_words(info.inspect)));
-  }
-  return html;
+  html += definition_html(ours ? "Plan" : "History", escape_html(info.name), "plan-name");
+  html += definition_html("Seed", ours ? fmt::format("{}", info.seed) : "", "seed");
+  html += definition_html("Nodes", ours || info.nodes == 0 ? "" : fmt::format("{}", info.nodes), "nodes");
+  html += definition_html("Started", ours ? to_iso_text(info.started) : "", "started") + "</dl>";
+  const auto command = [](std::string_view label, std::string_view id,
+                          const std::vector<std::string>& words) {
+    if (words.empty()) return std::string();
+    return fmt::format(R"(<p class="repeat"><span>{}</span><code data-testid="{}">{}</code></p>)", label, id,
+                       escape_html(command_words(words)));
+  };
+  return html + command("Run it again", "repeat", info.repeat) +
+         command("Open a shell before it", "inspect", info.inspect);
 }
 
 std::string plants(const ReportFacts& facts) {

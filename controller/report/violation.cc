@@ -19,31 +19,14 @@ namespace {
 constexpr double kLaneHeight = 38;
 constexpr double kBarHeight = 28;
 
-struct Frame {
-  double top = 0;     ///< of the first lane
-  double bottom = 0;  ///< of the last lane
-  double height = 0;
-
-  explicit Frame(const ViolationLayout& layout)
-      : top(layout.head()),
-        bottom(top + kLaneHeight * static_cast<double>(layout.lanes.size())),
-        height(bottom + kAxisHeight) {}
-  [[nodiscard]] double middle(std::size_t lane) const {
-    return top + kLaneHeight * (static_cast<double>(lane) + 0.5);
-  }
-};
-
-std::string draw_lanes(const ViolationLayout& layout, const Frame& frame) {
-  std::string svg;
-  for (std::size_t i = 0; i < layout.lanes.size(); ++i)
-    svg += lane_svg(layout, layout.lanes[i], frame.middle(i));
-  return svg;
+double lane_middle(const ViolationLayout& layout, std::size_t lane) {
+  return layout.head() + kLaneHeight * (static_cast<double>(lane) + 0.5);
 }
 
-std::string draw_bars(const HistoryTable& history, const ViolationLayout& layout, const Frame& frame) {
+std::string draw_bars(const HistoryTable& history, const ViolationLayout& layout) {
   std::string svg;
   for (const Bar& bar : layout.bars) {
-    const double middle = frame.middle(bar.lane);
+    const double middle = lane_middle(layout, bar.lane);
     const std::string badge = bar.number > 0 ? fmt::format("{}", bar.number) : bar.guilty ? "✗" : "·";
     const std::string title = fmt::format(
         "{} {}, from {} to {}", layout.lanes[bar.lane], bar.label, moment_words(history.time(bar.invoke)),
@@ -71,15 +54,14 @@ const Bar* latest_before(const HistoryTable& history, const ViolationLayout& lay
   return latest;
 }
 
-std::string draw_arrows(const HistoryTable& history, const ViolationLayout& layout, const Frame& frame,
-                        std::size_t id) {
+std::string draw_arrows(const HistoryTable& history, const ViolationLayout& layout, std::size_t id) {
   std::string svg;
   for (const Bar& bar : layout.bars) {
     if (!bar.guilty) continue;
     const Bar* before = latest_before(history, layout, bar);
     if (before == nullptr) continue;
-    const double y1 = frame.middle(before->lane);
-    const double y2 = frame.middle(bar.lane);
+    const double y1 = lane_middle(layout, before->lane);
+    const double y2 = lane_middle(layout, bar.lane);
     const double bend = std::max(10.0, (bar.left - before->right) / 2);
     svg += fmt::format(
         R"svg(<path class="arrow" marker-end="url(#arrow{})" d="M{:.1f} {:.1f}C{:.1f} {:.1f} {:.1f} {:.1f} {:.1f} {:.1f}"/>)svg",
@@ -89,13 +71,14 @@ std::string draw_arrows(const HistoryTable& history, const ViolationLayout& layo
 }
 
 std::string figure(const HistoryTable& history, const ViolationLayout& layout, std::size_t id) {
-  const Frame frame(layout);
-  return figure_html(layout, frame.height,
+  const double bottom = layout.head() + kLaneHeight * static_cast<double>(layout.lanes.size());
+  std::string svg = axis_svg(layout, layout.head(), bottom);
+  for (std::size_t i = 0; i < layout.lanes.size(); ++i)
+    svg += lane_svg(layout, layout.lanes[i], lane_middle(layout, i));
+  return figure_html(layout, bottom + kAxisHeight,
                      "Operations as bars, with one row per process and time from left to right. The steps "
                      "below give the same information as text.",
-                     axis_svg(layout, frame.top, frame.bottom) + draw_lanes(layout, frame) +
-                         draw_arrows(history, layout, frame, id) + draw_bars(history, layout, frame),
-                     id);
+                     svg + draw_arrows(history, layout, id) + draw_bars(history, layout), id);
 }
 
 std::string step_html(const HistoryTable& history, const ViolationLayout& layout, const Bar& bar) {

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 namespace ordeal::report {
 namespace {
@@ -16,6 +15,10 @@ constexpr std::size_t kOrderShownMax = 10;
 constexpr std::size_t kGuiltyShownMax = 16;
 constexpr std::size_t kLabelCharactersMax = 44;
 constexpr double kBarPadding = 34;  ///< beside the label: the badge and some air
+
+bool in_history(const HistoryTable& history, const WitnessStep& step) {
+  return step.invoke < history.size() && (!step.complete || *step.complete < history.size());
+}
 
 Bar make_bar(const HistoryTable& history, const WitnessStep& step, std::size_t number) {
   Bar bar;
@@ -57,25 +60,7 @@ void collect_guilty(const HistoryTable& history, const Witness& witness, Violati
   }
 }
 
-void assign_lanes(const HistoryTable& history, ViolationLayout& layout) {
-  std::map<ProcessId, std::size_t> lane_of;
-  for (const Bar& bar : layout.bars) lane_of[history.process(bar.invoke)] = 0;
-  for (auto& [process, lane] : lane_of) {
-    lane = layout.lanes.size();
-    layout.lanes.push_back(lane_name(process));
-  }
-  for (Bar& bar : layout.bars) bar.lane = lane_of.at(history.process(bar.invoke));
-}
-
 }  // namespace
-
-bool in_history(const HistoryTable& history, const WitnessStep& step) {
-  return step.invoke < history.size() && (!step.complete || *step.complete < history.size());
-}
-
-std::string lane_name(ProcessId process) {
-  return process == kNemesisProcess ? "faults" : fmt::format("p{}", process);
-}
 
 ViolationLayout lay_out(const HistoryTable& history, const Witness& witness,
                         const std::vector<FaultRecord>& faults, std::uint32_t nodes) {
@@ -84,7 +69,6 @@ ViolationLayout lay_out(const HistoryTable& history, const Witness& witness,
   collect_order(history, witness, layout);
   collect_guilty(history, witness, layout);
   if (layout.bars.empty()) return layout;
-  assign_lanes(history, layout);
   std::vector<Span*> spans;
   for (Bar& bar : layout.bars) spans.push_back(&bar);
   static_cast<EventAxis&>(layout) = place_spans(history, spans, faults, nodes);

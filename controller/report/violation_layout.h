@@ -18,25 +18,18 @@ struct Bar : Span {
   std::string label;
   std::string served;  ///< " on n3", after the label; empty when the node is not known
   std::string why;     ///< the checker's sentence
-  std::size_t lane = 0;
 
   [[nodiscard]] bool ordered() const { return !guilty && !bystander; }
 };
 
 struct ViolationLayout : EventAxis {
-  bool ordered = false;   ///< the checker tried to build an order; else the bars show it by themselves
-  std::vector<Bar> bars;  ///< the order first, then the guilty
-  std::vector<std::string> lanes;
-  std::size_t left_out = 0;         ///< steps before the first bar that are not shown
+  bool ordered = false;      ///< the checker tried to build an order; else the bars show it by themselves
+  std::vector<Bar> bars;     ///< the order first, then the guilty
+  std::size_t left_out = 0;  ///< steps before the first bar that are not shown
   std::size_t guilty_left_out = 0;  ///< guilty operations that are not shown
 };
 
 [[nodiscard]] ViolationLayout lay_out(const HistoryTable& history, const Witness& witness,
                                       const std::vector<FaultRecord>& faults, std::uint32_t nodes);
-
-/// Whether the positions of a step lie in the history.
-[[nodiscard]] bool in_history(const HistoryTable& history, const WitnessStep& step);
-/// The name of a process's lane: "p3", or "faults" for the nemesis.
-[[nodiscard]] std::string lane_name(ProcessId process);
 
 }  // namespace ordeal::report

@@ -1,5 +1,6 @@
 #include "controller/report/headline/headline.h"
 
+#include "checkers/detail_members.h"
 #include "common/text_parts.h"
 #include "controller/report/encode.h"
 #include "controller/report/faults.h"
@@ -24,10 +25,6 @@ namespace ordeal::report {
 namespace {
 
 constexpr std::size_t kNever = std::numeric_limits<std::size_t>::max();
-
-const Value* detail_of(const Finding& finding, std::string_view name) {
-  return finding.details.find(name);
-}
 
 std::string capitalised(std::string text) {
   if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
@@ -77,15 +74,9 @@ class Writer {
 
   /// The position of the offending operation's last event.
   [[nodiscard]] std::size_t answer_of(const Subject& subject) const {
-    if (subject.witness != nullptr) {
-      const WitnessStep* step = offending_step(history_, *subject.witness);
-      return step == nullptr ? kNever : step->complete.value_or(step->invoke);
-    }
-    // What was seen during the load names its answer in the details.
-    const Value* complete = detail_of(*subject.finding, "complete");
-    return complete != nullptr && complete->as_int() != nullptr
-               ? static_cast<std::size_t>(*complete->as_int())
-               : kNever;
+    if (subject.witness == nullptr) return came_to_light(subject);
+    const WitnessStep* step = offending_step(history_, *subject.witness);
+    return step == nullptr ? kNever : step->complete.value_or(step->invoke);
   }
 
   /// False: it is no outage, or one of a limit that says all by itself.
@@ -139,10 +130,8 @@ class Writer {
     std::string text = subject.witness->summary.empty() ? subject.witness->why : subject.witness->summary;
     if (const std::string since = situation_.since(history_.time(shown_)); !since.empty())
       add_sentence(text, since);
-    if (const Value* count = detail_of(finding, "lost");
-        count != nullptr && count->as_int() != nullptr && *count->as_int() > 1)
-      add_sentence(text, fmt::format("In total, {} values were lost",
-                                     count_words(static_cast<std::uint64_t>(*count->as_int()))));
+    if (const std::int64_t count = detail_number(finding.details, "lost"); count > 1)
+      add_sentence(text, fmt::format("In total, {} values were lost", count_words(count)));
     compose_sentence(keys_of(*subject.witness), text);
     return true;
   }
@@ -244,7 +233,7 @@ class Writer {
     NamedKind known = witness == nullptr ? named_kind(finding.anomaly) : named_kind(history_, *witness);
     if (known.kind.empty()) known = named_kind(finding.checker);
     // Where each key is a database, only the checker's sentence tells the database from the keys within it.
-    if (detail_of(finding, "invalid-keys") != nullptr) known = {};
+    if (finding.details.find("invalid-keys") != nullptr) known = {};
     const std::string& why = witness != nullptr && !witness->why.empty() ? witness->why : finding.why;
     const std::string& summary = witness == nullptr ? finding.summary : witness->summary;
     const std::string& sentence = known.kind.empty() || summary.empty() ? why : summary;
@@ -255,9 +244,8 @@ class Writer {
     headline_.kind = known.kind.empty() ? unnamed : std::string(known.kind);
     if (shown_ < history_.size()) {
       place(shown_);
-    } else if (const Value* time = detail_of(finding, "time_ns");
-               time != nullptr && time->as_int() != nullptr) {
-      place(nanoseconds(*time->as_int()));
+    } else if (const auto time = integer_member(finding.details, "time_ns")) {
+      place(nanoseconds(*time));
     }
     std::string tale = known.tale.empty() ? sentence : std::string(known.tale);
     if (known.with_detail) tale += " (" + sentence + ")";

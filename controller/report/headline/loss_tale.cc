@@ -33,8 +33,7 @@ std::optional<LostWrite> lost_set_element(const HistoryTable& history, const Fin
   const std::optional<std::size_t> known = loss.acknowledged ? steps[1].complete : steps.back().complete;
   if (!known) return std::nullopt;
   loss.known = *known;
-  if (const Value* count = finding.details.find("lost"); count != nullptr && count->as_int() != nullptr)
-    loss.count = *count->as_int();
+  loss.count = integer_member(finding.details, "lost").value_or(1);
   return loss;
 }
 

@@ -1,6 +1,7 @@
 #include "controller/report/headline/register_kind.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -215,25 +216,11 @@ class Classifier {
 }  // namespace
 
 std::string_view to_text(RegisterKind kind) {
-  switch (kind) {
-    case RegisterKind::kStaleRead:
-      return "stale read";
-    case RegisterKind::kLostWrite:
-      return "lost write";
-    case RegisterKind::kStaleOrLost:
-      return "stale read or lost write";
-    case RegisterKind::kLostUpdate:
-      return "lost update";
-    case RegisterKind::kDuplicateWrite:
-      return "duplicate write";
-    case RegisterKind::kDirtyRead:
-      return "dirty read";
-    case RegisterKind::kThinAirRead:
-      return "thin-air read";
-    case RegisterKind::kWrongCas:
-      return "wrong compare-and-set";
-  }
-  return "wrong answer";
+  constexpr std::array kNames = {"stale read",    "lost write",           "stale read or lost write",
+                                 "lost update",   "duplicate write",      "dirty read",
+                                 "thin-air read", "wrong compare-and-set"};
+  static_assert(kNames.size() == static_cast<std::size_t>(RegisterKind::kWrongCas) + 1);
+  return kNames.at(static_cast<std::size_t>(kind));
 }
 
 std::vector<std::size_t> context_of(const std::vector<RegisterOperation>& operations,

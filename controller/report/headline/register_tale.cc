@@ -52,16 +52,14 @@ class Teller {
     const std::optional<Duration> cut = situation_.cut_off_since(answer_.node, answer_.to);
     tale_.explains = cut && *cut <= (write_ != nullptr ? write_ : other_)->to;
     tale_.deposed = !leader.empty() && !tale_.names_leader;
-    const std::string old =
-        answer_.saw->is_nil() ? " that the key was empty" : " with the old value " + quoted(*answer_.saw);
-    return fmt::format("{} {}answered{}{}", node, leader.empty() ? "" : "still ", leader, old);
+    return fmt::format("{} {}answered{} {}", node, leader.empty() ? "" : "still ", leader, old_value());
   }
 
-  std::string old_answer() {
-    return fmt::format(
-        "{} answered {}", who(answer_),
-        answer_.saw->is_nil() ? "that the key was empty" : "with the old value " + quoted(*answer_.saw));
+  [[nodiscard]] std::string old_value() const {
+    return answer_.saw->is_nil() ? "that the key was empty" : "with the old value " + quoted(*answer_.saw);
   }
+
+  std::string old_answer() { return who(answer_) + " answered " + old_value(); }
 
   std::string lost_write() {
     const std::string node = who(*write_);

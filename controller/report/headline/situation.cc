@@ -80,15 +80,6 @@ std::string Situation::start_words(const FaultRecord& fault) const {
   return short_moment(rounded);
 }
 
-std::vector<NodeId> Situation::unreachable(const FaultRecord& fault, NodeId node) const {
-  std::set<NodeId> others;
-  for (const Cut& cut : fault.cuts) {
-    if (cut.from == node) others.insert(cut.to);
-    if (cut.to == node) others.insert(cut.from);
-  }
-  return {others.begin(), others.end()};
-}
-
 std::string Situation::of_node(const FaultRecord& fault, NodeId node) const {
   if (!fault.traits().cuts_links)
     return has(fault.nodes, node) ? std::string(fault.shape_traits().state) : "";
@@ -96,7 +87,11 @@ std::string Situation::of_node(const FaultRecord& fault, NodeId node) const {
     const std::string remote = fault.remote == "clients" ? "the clients" : fault.remote;
     return has(fault.nodes, node) ? "cut off from " + remote : "";
   }
-  const std::size_t lost = unreachable(fault, node).size();
+  std::set<NodeId> unreachable;
+  for (const Cut& cut : fault.cuts) {
+    if (cut.from == node || cut.to == node) unreachable.insert(cut.from == node ? cut.to : cut.from);
+  }
+  const std::size_t lost = unreachable.size();
   if (nodes_ < 2 || lost == 0) return "";
   if (lost + 1 == nodes_) return "cut off from all other nodes";
   return (nodes_ - lost) * 2 <= nodes_ ? "cut off from the majority" : "";

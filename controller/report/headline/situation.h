@@ -51,8 +51,6 @@ class Situation {
   [[nodiscard]] bool holds(const FaultRecord& fault, Duration at) const;
   /// The time from which on the fault is proven, as no operation of the history contradicts it.
   [[nodiscard]] std::string start_words(const FaultRecord& fault) const;
-  /// Nodes that this one could not exchange messages with.
-  [[nodiscard]] std::vector<NodeId> unreachable(const FaultRecord& fault, NodeId node) const;
   [[nodiscard]] std::string of_node(const FaultRecord& fault, NodeId node) const;
   [[nodiscard]] std::string of_others(const FaultRecord& fault, const std::vector<NodeId>& told,
                                       Duration at) const;

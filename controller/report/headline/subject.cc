@@ -1,6 +1,7 @@
 #include "controller/report/headline/subject.h"
 
 #include "checkers/shown_at.h"
+#include "controller/report/faults.h"
 
 #include <algorithm>
 #include <limits>
@@ -11,15 +12,6 @@ namespace {
 
 std::size_t last_event(const WitnessStep& step) {
   return step.complete.value_or(step.invoke);
-}
-
-/// The position of the answer with which the violation came to light; the largest number if none did.
-std::size_t came_to_light(const Subject& subject) {
-  if (subject.witness != nullptr) return shown_at(*subject.witness);
-  // What was seen during the load names its answer in the details.
-  const Value* complete = subject.finding->details.find("complete");
-  if (complete == nullptr || complete->as_int() == nullptr) return std::numeric_limits<std::size_t>::max();
-  return static_cast<std::size_t>(*complete->as_int());
 }
 
 /// The invalid finding and witness with the lowest rank; of equals, the first.
@@ -110,6 +102,13 @@ std::optional<std::size_t> completion_of(const HistoryTable& history, std::size_
   return std::nullopt;
 }
 
+std::size_t came_to_light(const Subject& subject) {
+  if (subject.witness != nullptr) return shown_at(*subject.witness);
+  // What was seen during the load names its answer in the details.
+  const auto complete = integer_member(subject.finding->details, "complete");
+  return complete ? static_cast<std::size_t>(*complete) : std::numeric_limits<std::size_t>::max();
+}
+
 Subject choose_subject(const std::vector<Finding>& findings) {
   return best_subject(findings, [](const Subject& subject) {
     const std::string& checker = subject.finding->checker;
@@ -152,13 +151,8 @@ const WitnessStep* offending_step(const HistoryTable& history, const Witness& wi
 void record_subject(const HistoryTable& history, const Subject& subject, Headline& headline) {
   headline.checker = subject.finding->checker;
   headline.witness.reset();
-  if (subject.witness == nullptr) {
-    const Value* invoke = subject.finding->details.find("invoke");
-    const bool named = invoke != nullptr && invoke->as_int() != nullptr;
-    return record_operations(
-        history, named ? std::optional(static_cast<std::size_t>(*invoke->as_int())) : std::nullopt, {},
-        headline);
-  }
+  if (subject.witness == nullptr)
+    return record_operations(history, integer_member(subject.finding->details, "invoke"), {}, headline);
   headline.witness = static_cast<std::size_t>(subject.witness - subject.finding->witnesses.data());
   const WitnessStep* offending = offending_step(history, *subject.witness);
   record_operations(history, offending != nullptr ? std::optional(offending->invoke) : std::nullopt,

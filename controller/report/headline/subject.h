@@ -18,6 +18,9 @@ inline constexpr std::size_t kHeadlineOperationsMax = 5;
 /// The position of the operation's completion. None: the history ended first.
 [[nodiscard]] std::optional<std::size_t> completion_of(const HistoryTable& history, std::size_t invoke);
 
+/// The position of the answer with which the violation came to light; the largest number if none did.
+[[nodiscard]] std::size_t came_to_light(const Subject& subject);
+
 /// The violation that came to light first. A wrong answer goes before an outage, a checker before the
 /// monitor of the load, and a set's lost element before a stale one. Its finding is null if none is invalid.
 [[nodiscard]] Subject choose_subject(const std::vector<Finding>& findings);
