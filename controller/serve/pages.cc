@@ -1,5 +1,6 @@
 #include "controller/serve/pages.h"
 
+#include "common/text_parts.h"
 #include "controller/report/encode.h"
 #include "controller/report/wording.h"
 #include "controller/store/live.h"
@@ -122,10 +123,6 @@ std::string results_html(const std::vector<ResultPage>& results) {
       results.size() <= kOpenMax ? " open" : "", results.size(), items);
 }
 
-std::string fact(std::string_view term, std::string_view html) {
-  return html.empty() ? "" : fmt::format("<div><dt>{}</dt><dd>{}</dd></div>", term, html);
-}
-
 std::string live_html(const LiveRecord& record) {
   const RunProgress& live = record.progress;
   const std::string violation =
@@ -137,14 +134,16 @@ std::string live_html(const LiveRecord& record) {
   return fmt::format(
              R"(<section aria-labelledby="live-h"><h2 id="live-h">Running: {}</h2>{}<dl class="identity" data-testid="live">)",
              to_text(live.phase), violation) +
-         fact("Elapsed", length_words(live.elapsed)) + fact("Operations", count_words(live.invoked)) +
-         fact("ok", count_words(live.ok)) + fact("fail", failure_words(live.fail, live.mismatch)) +
-         fact("info", count_words(live.info)) + fact("open", count_words(live.open)) +
-         fact("Leader", live.leader == kNoNode
-                            ? "none known"
-                            : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
-         fact("Faults", fmt::format("{} requested, {} took effect, {} healed", live.faults_asked,
-                                    live.faults_verified, live.faults_healed)) +
+         definition_html("Elapsed", length_words(live.elapsed)) +
+         definition_html("Operations", count_words(live.invoked)) +
+         definition_html("ok", count_words(live.ok)) +
+         definition_html("fail", failure_words(live.fail, live.mismatch)) +
+         definition_html("info", count_words(live.info)) + definition_html("open", count_words(live.open)) +
+         definition_html("Leader", live.leader == kNoNode
+                                       ? "none known"
+                                       : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
+         definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", live.faults_asked,
+                                               live.faults_verified, live.faults_healed)) +
          "</dl>" +
          (faults.empty() ? "<p>No fault is active.</p>" : "<p>Active faults:</p><ul>" + faults + "</ul>") +
          "<p><small>This page refreshes itself.</small></p></section>";
@@ -162,21 +161,25 @@ std::string verdict_html(const VerdictRecord& verdict) {
                                    ? ""
                                    : fmt::format(R"(<p class="says" data-testid="headline">{}</p>)",
                                                  escape_html(verdict.headline.text));
-  return headline + R"(<dl class="identity">)" + fact("Duration", length_words(verdict.length)) +
-         fact("Operations", count_words(ops.invoked)) + fact("ok", count_words(ops.ok)) +
-         fact("fail", count_words(ops.fail)) + fact("info", count_words(ops.info + ops.open)) +
-         fact("Faults", fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
-                                    verdict.faults.took_effect(), verdict.faults.healed)) +
-         fact("Exit code", fmt::format("{}", verdict.exit_code)) + "</dl><ul>" + reasons + "</ul>";
+  return headline + R"(<dl class="identity">)" + definition_html("Duration", length_words(verdict.length)) +
+         definition_html("Operations", count_words(ops.invoked)) +
+         definition_html("ok", count_words(ops.ok)) + definition_html("fail", count_words(ops.fail)) +
+         definition_html("info", count_words(ops.info + ops.open)) +
+         definition_html("Faults",
+                         fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
+                                     verdict.faults.took_effect(), verdict.faults.healed)) +
+         definition_html("Exit code", fmt::format("{}", verdict.exit_code)) + "</dl><ul>" + reasons + "</ul>";
 }
 
 std::string info_html(const RunInfo& info) {
   const std::string repeat = command_words(info.repeat);
-  return R"(<dl class="identity">)" + fact("Plan", escape_html(info.name)) +
-         fact("Seed", fmt::format("{}", info.seed)) + fact("Protocol", escape_html(info.protocol)) +
-         fact("Nodes", fmt::format("{}", info.nodes)) + fact("Environment", where_it_ran(info)) +
-         fact("Started", to_iso_text(info.started)) +
-         fact("Ended", info.ended ? to_iso_text(*info.ended) : "") + "</dl>" +
+  return R"(<dl class="identity">)" + definition_html("Plan", escape_html(info.name)) +
+         definition_html("Seed", fmt::format("{}", info.seed)) +
+         definition_html("Protocol", escape_html(info.protocol)) +
+         definition_html("Nodes", fmt::format("{}", info.nodes)) +
+         definition_html("Environment", where_it_ran(info)) +
+         definition_html("Started", to_iso_text(info.started)) +
+         definition_html("Ended", info.ended ? to_iso_text(*info.ended) : "") + "</dl>" +
          (repeat.empty() ? ""
                          : fmt::format(R"(<p class="repeat"><span>Run it again</span><code>{}</code></p>)",
                                        escape_html(repeat)));
@@ -195,16 +198,7 @@ std::string files_html(const RunEntry& entry, const std::vector<RunFile>& files)
 }
 
 std::string label_value(std::string_view text) {
-  std::string out;
-  for (const char c : printable(text)) {
-    if (c == '\\' || c == '"') out += '\\';
-    if (c == '\n') {
-      out += "\\n";
-    } else {
-      out += c;
-    }
-  }
-  return out;
+  return replace_all(replace_all(replace_all(printable(text), "\\", "\\\\"), "\"", "\\\""), "\n", "\\n");
 }
 
 std::string metric(std::string_view name, std::string_view help) {

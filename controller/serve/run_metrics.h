@@ -1,5 +1,6 @@
 #pragma once
 // The metrics of the runs in a store that are going on or have just ended, in Prometheus's text format.
+// docs/guides/metrics.md lists them.
 
 #include "controller/store/store.h"
 

@@ -1,6 +1,7 @@
 #include "controller/serve/serve.h"
 
 #include "common/check.h"
+#include "common/remote.h"
 #include "controller/serve/browse.h"
 #include "controller/serve/request_rules.h"
 #include "os/clocks.h"
@@ -60,19 +61,6 @@ http::response<Body> make_response(const BrowseResponse& answer, unsigned versio
   out.keep_alive(keep_alive);
   return out;
 }
-
-/// Counts what is open up to a limit.
-class Connections {
- public:
-  explicit Connections(std::uint32_t max) : max_(max) {}
-  [[nodiscard]] bool full() const { return open_ >= max_; }
-  void opened() { ++open_; }
-  void closed() { --open_; }
-
- private:
-  std::uint32_t max_;
-  std::uint32_t open_ = 0;
-};
 
 struct Session {
   beast::tcp_stream stream;
@@ -200,20 +188,20 @@ asio::awaitable<void> converse(tcp::socket socket, const Browser& browser, const
 }
 
 asio::awaitable<void> converse_counted(tcp::socket socket, const Browser& browser, const ServeLimits& limits,
-                                       Connections& connections) {
+                                       std::uint32_t& connections) {
   co_await converse(std::move(socket), browser, limits);
-  connections.closed();
+  --connections;
 }
 
 /// Without a body: nobody knows yet whether the request is a HEAD, which must not get one.
-asio::awaitable<void> turn_away(tcp::socket socket, const ServeLimits& limits, Connections& leaving) {
+asio::awaitable<void> turn_away(tcp::socket socket, const ServeLimits& limits, std::uint32_t& leaving) {
   Session session{beast::tcp_stream(std::move(socket)), beast::flat_buffer(), limits};
   BrowseResponse busy = text_response(503, "");
   busy.headers.emplace_back("Retry-After", "1");
-  leaving.opened();
+  ++leaving;
   co_await session.answer(std::move(busy), 11, false, false);
   co_await session.close_gently();
-  leaving.closed();
+  --leaving;
 }
 
 Error bind_error(const ServeOptions& options, const boost::system::error_code& error) {
@@ -233,9 +221,7 @@ struct Server::State {
   State(const ServeOptions& options, const ServeLimits& wanted, std::vector<std::string> hosts)
       : limits(wanted),
         browser(Store(options.store), std::move(hosts), options.only_metrics_of, options.debugger),
-        metrics_wait_seconds(options.metrics_wait_seconds),
-        connections(wanted.connections_max),
-        leaving(wanted.connections_max) {}
+        metrics_wait_seconds(options.metrics_wait_seconds) {}
 
   asio::awaitable<void> accept();
   void prepare_scrapes();
@@ -245,8 +231,8 @@ struct Server::State {
   ServeLimits limits;
   Browser browser;
   double metrics_wait_seconds;
-  Connections connections;
-  Connections leaving;  ///< turned away, and waited for
+  std::uint32_t connections = 0;
+  std::uint32_t leaving = 0;  ///< turned away, and waited for
   asio::io_context context{1};
   tcp::acceptor acceptor{context};
   asio::signal_set signals{context};
@@ -293,13 +279,13 @@ asio::awaitable<void> Server::State::accept() {
       co_await pause.async_wait(kAwait);
       continue;
     }
-    if (connections.full()) {
+    if (connections >= limits.connections_max) {
       // Above this nobody is told: the socket closes here.
-      if (!leaving.full())
+      if (leaving < limits.connections_max)
         asio::co_spawn(context, turn_away(std::move(socket), limits, leaving), asio::detached);
       continue;
     }
-    connections.opened();
+    ++connections;
     asio::co_spawn(context, converse_counted(std::move(socket), browser, limits, connections),
                    asio::detached);
   }
@@ -309,10 +295,9 @@ Result<std::unique_ptr<Server>> Server::listen(const ServeOptions& options, cons
   boost::system::error_code error;
   const auto address =
       asio::ip::make_address(options.address == "localhost" ? "127.0.0.1" : options.address, error);
-  if (error) {
-    return Error{ErrorCode::kInvalidArgument,
-                 fmt::format("'{}' is not an IP address. Use one such as 127.0.0.1 or ::1", options.address)};
-  }
+  if (error)
+    return invalid_argument(
+        fmt::format("'{}' is not an IP address. Use one such as 127.0.0.1 or ::1", options.address));
   if (!address.is_loopback() && !options.allow_remote) {
     return Error{ErrorCode::kInvalidArgument,
                  fmt::format("{} can be reached from other machines, and anyone who reaches it can read the "
@@ -343,9 +328,7 @@ std::uint16_t Server::port() const {
 std::string Server::url() const {
   boost::system::error_code ignored;  // Ignored: as above.
   const tcp::endpoint endpoint = state_->acceptor.local_endpoint(ignored);
-  const std::string address = endpoint.address().to_string();
-  const bool v6 = endpoint.address().is_v6();
-  return fmt::format("http://{}{}{}:{}/", v6 ? "[" : "", address, v6 ? "]" : "", endpoint.port());
+  return fmt::format("http://{}/", with_port(endpoint.address().to_string(), endpoint.port()));
 }
 
 void Server::stop_on_signals() {

@@ -267,7 +267,7 @@ Faults check_judges(const SourceFile& file) {
   if (!in_folder(file.path, "controller") || in_folder(file.path, "controller/verdict")) return {};
   // These read a verdict or a reason that is written in a file.
   const std::set<std::string> readers = {"controller/learn/lesson.cc", "controller/search/record.cc",
-                                         "controller/serve/run_meter.cc", "controller/shards/seed_line.cc",
+                                         "controller/serve/run_metrics.cc", "controller/shards/seed_line.cc",
                                          "controller/store/run_json.cc"};
   // These are checkers, whose findings are evidence for the verdict.
   const std::set<std::string> checkers = {"controller/learn/own_history.cc",
