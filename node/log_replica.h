@@ -2,6 +2,7 @@
 // What the cores of Raft and Multi-Paxos do alike, and what is no part of their consensus. It gathers the
 // output of a step, hands committed entries to the host, and answers requests.
 
+#include "common/replay_window.h"
 #include "node/protocol.h"
 
 #include <fmt/format.h>
@@ -33,6 +34,32 @@ struct ForwardReplies {
   return fmt::format("{} replies, {} refusals", m.items.size() - refused, refused);
 }
 
+/// The settings that both cores have.
+struct LogReplicaConfig {
+  NodeId self;
+  /// Voters of a cluster that is born; used only when the store is empty. Empty: this node waits to be added.
+  std::vector<NodeId> voters;
+
+  Duration election_timeout = milliseconds(1000);  ///< timeouts are drawn in [1, 2) of it (Raft thesis 9.1)
+  Duration heartbeat = milliseconds(100);          ///< less than half of election_timeout
+  /// How much longer another node's clock may say that an election timeout is over than the leader's.
+  Duration clock_drift_max = milliseconds(100);
+
+  bool forward = true;  ///< a node that does not lead passes requests on; false: Refusal kNotLeader
+  Duration forward_timeout = milliseconds(5000);
+
+  std::uint64_t snapshot_every = 10'000;  ///< entries executed beyond the log's beginning before it is cut
+  std::uint64_t snapshot_keep = 1'000;    ///< entries kept behind the executed one, for nodes that lag
+  std::uint32_t snapshot_chunk_bytes = 256 * 1024;
+
+  std::uint64_t append_bytes_max = 1024 * 1024;      ///< of one message; a single larger entry still goes
+  std::uint64_t apply_entries_max = 4'096;           ///< handed to the host and not yet reported as executed
+  std::uint64_t apply_bytes_max = 32 * 1024 * 1024;  ///< and their bytes
+  std::uint64_t cache_bytes_max = 32 * 1024 * 1024;  ///< recent entries kept in memory
+
+  std::vector<std::string> plants;  ///< ids of the core's all_plants()
+};
+
 template <class Config>
 class LogReplica : public Protocol, public LeadershipControl, public MembershipControl {
  public:
@@ -45,6 +72,16 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
     LogIndex index;
     std::uint64_t bytes = 0;
     Origin origin;
+  };
+  struct Request {
+    Origin origin;
+    Bytes command;
+  };
+  /// A read that may be answered as soon as the state includes entry `index`.
+  struct ReadyRead {
+    LogIndex index;
+    Request request;
+    MonotonicTime deadline;
   };
   struct Forwarded {
     RequestId id;
@@ -133,6 +170,11 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
     }
   }
 
+  void refuse_all(std::vector<Request>& requests, RefusalCode code) {
+    for (const Request& request : requests) refuse(request.origin, code);
+    requests.clear();
+  }
+
   void reply(const Origin& origin, Bytes reply) {
     if (origin.node != config_.self)
       replies_[origin.node].push_back({origin.id, std::nullopt, std::move(reply)});
@@ -198,6 +240,29 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
     static_cast<void>(survives(read));  // Ignored here: end_step() sees failed_.
   }
 
+  void make_ready(std::vector<Request> reads, LogIndex index) {
+    for (Request& read : reads)
+      ready_reads_.push_back({index, std::move(read), clock() + config_.forward_timeout});
+  }
+
+  void answer_ready_reads() {
+    if (installing_ || ready_reads_.empty()) return;
+    // Raft thesis 6.4: a read waits until the state has everything up to its read index.
+    const auto waits = [this](const ReadyRead& ready) { return ready.index > handed_out_; };
+    const auto ready = std::stable_partition(ready_reads_.begin(), ready_reads_.end(), waits);
+    for (auto it = ready; it != ready_reads_.end(); ++it)
+      out_.answers.push_back({it->request.origin, std::move(it->request.command)});
+    ready_reads_.erase(ready, ready_reads_.end());
+  }
+
+  void expire_ready_reads() {
+    std::erase_if(ready_reads_, [this](const ReadyRead& ready) {
+      if (ready.deadline > clock()) return false;
+      refuse(ready.request.origin, RefusalCode::kTimeout);
+      return true;
+    });
+  }
+
   void reset_election_timer() {
     // Paxos Made Simple 2.4: progress needs one distinguished proposer. Chance keeps two from going on at the
     // same pace.
@@ -211,6 +276,20 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
       refuse({config_.self, forwards_.begin()->second.id}, RefusalCode::kTimeout);
       forwards_.erase(forwards_.begin());
     }
+  }
+
+  /// The leader to which they were passed on may have taken them into its log.
+  void abandon_forwards() {
+    for (const auto& [number, forwarded] : std::exchange(forwards_, {}))
+      refuse({config_.self, forwarded.id}, RefusalCode::kTimeout);
+  }
+
+  /// Whether this leader sees the message with forwarded requests for the first time.
+  [[nodiscard]] bool admit_forward(NodeId from, std::uint64_t incarnation, std::uint64_t number) {
+    constexpr std::size_t kSendersMax = 4096;  // Restarts make new ones.
+    const auto sender = std::pair(from, incarnation);
+    if (seen_forwards_.size() >= kSendersMax && !seen_forwards_.contains(sender)) return false;
+    return seen_forwards_[sender].admit(number);
   }
 
   /// Calls `executed(id, forwarded)` for each open request that the leader did not refuse.
@@ -232,6 +311,16 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
 
   /// The node's part ends here.
   virtual void fail_storage(const Error& error) = 0;
+  /// The last step of fail_storage.
+  void stop_participating(const Error& error) {
+    for (const ReadyRead& ready : std::exchange(ready_reads_, {}))
+      refuse(ready.request.origin, RefusalCode::kNoLeader);
+    refuse_all(arrived_reads_, RefusalCode::kNoLeader);
+    refuse_all(arrived_writes_, RefusalCode::kNoLeader);
+    failed_ = true;
+    event("storage-error", "this node stops participating: " + error.message);
+  }
+
   /// True when fine; else the node has failed.
   bool survives(const Status& status) {
     if (!status) fail_storage(status.error());
@@ -252,6 +341,11 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
   std::uint64_t unexecuted_bytes_ = 0;
   std::optional<Installing> installing_;
 
+  std::vector<Request> arrived_writes_;  ///< of this step
+  std::vector<Request> arrived_reads_;   ///< of this step
+  std::vector<ReadyRead> ready_reads_;
+  /// By sender and incarnation, since this node last became the leader.
+  std::map<std::pair<NodeId, std::uint64_t>, ReplayWindow> seen_forwards_;
   std::deque<Proposal> proposals_;    ///< of this node as leader, not yet handed out, in order of index
   std::uint64_t proposed_bytes_ = 0;  ///< of these, and of commands that wait for a place in the log
   std::map<NodeId, std::vector<ForwardReplies::Item>> replies_;  ///< to leave at the end of the step

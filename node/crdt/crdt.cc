@@ -75,8 +75,4 @@ Result<std::unique_ptr<Protocol>> make_crdt(CrdtConfig config, const StoreView& 
       std::make_unique<Core>(std::move(config), *plants, store, *std::move(recovered), now, rng));
 }
 
-std::span<const Plant> crdt_plants() {
-  return all_plants();
-}
-
 }  // namespace ordeal::crdt

@@ -43,15 +43,13 @@ struct CrdtConfig {
       1024 * 1024;                         ///< of updates in one message; a single larger one still goes
   std::uint32_t chunk_bytes = 256 * 1024;  ///< of one message with a piece of the state
 
-  std::vector<std::string> plants;  ///< ids of crdt_plants()
+  std::vector<std::string> plants;  ///< ids of all_plants()
 };
 
 /// `store` must outlive the core. kInvalidArgument: the configuration, as "name: why"; kCorruption: the store
 /// is not this protocol's.
 [[nodiscard]] Result<std::unique_ptr<Protocol>> make_crdt(CrdtConfig config, const StoreView& store, Now now,
                                                           Rng& rng);
-
-[[nodiscard]] std::span<const Plant> crdt_plants();
 
 /// What the invariants see of a core.
 struct Inspection {

@@ -8,17 +8,6 @@
 
 namespace ordeal::multipaxos {
 
-void Core::answer_ready_reads() {
-  if (installing_ || ready_reads_.empty()) return;
-  // A read waits until the state has everything up to its slot.
-  const auto waits = [this](const ReadyRead& ready) { return ready.index > handed_out_; };
-  const auto ready = std::stable_partition(ready_reads_.begin(), ready_reads_.end(), waits);
-  for (auto it = ready; it != ready_reads_.end(); ++it) {
-    out_.answers.push_back({it->read.origin, std::move(it->read.command)});
-  }
-  ready_reads_.erase(ready, ready_reads_.end());
-}
-
 void Core::compact() {
   // Live 5.5. The state is the snapshot: slots that were executed can go, but for a few that save lagging
   // nodes from having to fetch the whole state.

@@ -66,7 +66,8 @@ void Core::act() {
 }
 
 void Core::tick() {
-  expire_requests();
+  expire_forwards();
+  expire_ready_reads();
   drop_idle_snapshots();
   if (studies_ && clock() >= studies_->deadline) {
     studies_->teacher = next_teacher();
@@ -120,12 +121,7 @@ void Core::fail_storage(const Error& error) {
   if (proposing_) stop_proposing("its log cannot be read");
   leader_ = kNoNode;
   abandon_forwards();
-  for (const ReadyRead& ready : ready_reads_) refuse(ready.read.origin, RefusalCode::kNoLeader);
-  ready_reads_.clear();
-  refuse_all(arrived_reads_, RefusalCode::kNoLeader);
-  refuse_all(arrived_writes_, RefusalCode::kNoLeader);
-  failed_ = true;
-  event("storage-error", "this node stops participating: " + error.message);
+  stop_participating(error);
 }
 
 // --- What the node says of itself ------------------------------------------------------------------------
@@ -215,17 +211,6 @@ Standing Core::standing() const {
           .durable = durable};
 }
 
-namespace {
-
-const Core& core_of(const Protocol& core) {
-  // The class is final: comparing types is enough, and costs next to nothing where a dynamic_cast would
-  // search.
-  ORDEAL_CHECK(typeid(core) == typeid(Core));
-  return static_cast<const Core&>(core);
-}
-
-}  // namespace
-
 Inspection inspect(const Protocol& core, LogIndex marks_from) {
   Inspection seen;
   inspect(core, marks_from, seen);
@@ -233,7 +218,10 @@ Inspection inspect(const Protocol& core, LogIndex marks_from) {
 }
 
 void inspect(const Protocol& core, LogIndex marks_from, Inspection& seen) {
-  core_of(core).inspect(marks_from, seen);
+  // The class is final: comparing types is enough, and costs next to nothing where a dynamic_cast would
+  // search.
+  ORDEAL_CHECK(typeid(core) == typeid(Core));
+  static_cast<const Core&>(core).inspect(marks_from, seen);
 }
 
 }  // namespace ordeal::multipaxos

@@ -15,7 +15,6 @@
 // A step takes inputs one after the other, then time, then finishes: what many inputs asked for leaves
 // together.
 
-#include "common/replay_window.h"
 #include "node/kv/state_view.h"
 #include "node/log_replica.h"
 #include "node/multipaxos/inspection.h"
@@ -58,10 +57,6 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
  private:
   enum class Role { kFollower, kSurveying, kPreparing, kLeader };
 
-  struct Request {
-    Origin origin;
-    Bytes command;
-  };
   /// A value that waits for a slot.
   struct Waiting {
     EntryKind kind = EntryKind::kCommand;
@@ -73,12 +68,6 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
     std::uint64_t round = 0;
     LogIndex index;
     std::vector<Request> reads;
-  };
-  /// A read that may be answered as soon as the state includes slot `index`.
-  struct ReadyRead {
-    LogIndex index;
-    Request read;
-    MonotonicTime deadline;
   };
   /// A change of members that waits for its new voters to learn.
   struct Change {
@@ -154,11 +143,6 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
   struct Claim {
     Ticket ticket;
     LogIndex received;
-  };
-  /// Messages with forwarded requests that were seen as the leader of `ballot`.
-  struct SeenForwards {
-    Ballot ballot;
-    std::map<std::pair<NodeId, std::uint64_t>, ReplayWindow> windows;
   };
 
   // --- core.cc -------------------------------------------------------------------------------------------
@@ -271,17 +255,13 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
   void handle(NodeId from, const Ballot& ballot, LearnRequest& m);
 
   // --- apply.cc ------------------------------------------------------------------------------------------
-  void answer_ready_reads();
   void compact();
 
   // --- requests.cc ---------------------------------------------------------------------------------------
   void start_requests();
   void forward(std::vector<Forward::Item> items);
   void enqueue(Request request);
-  void refuse_all(std::vector<Request>& requests, RefusalCode code);
   void abandon_proposals();
-  void abandon_forwards();
-  void expire_requests();
   void handle(NodeId from, const Ballot& ballot, Forward& m);
   void handle(NodeId from, const Ballot& ballot, ForwardReplies& m);
 
@@ -289,7 +269,6 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
   void start_reads();
   void confirm_rounds();
   void restart_rounds();
-  void confirm(std::vector<Request> reads, LogIndex index);
   [[nodiscard]] bool lease_holds() const { return lease_left(clock()) > Duration(); }
   [[nodiscard]] Duration lease_left(MonotonicTime now) const;
 
@@ -334,10 +313,7 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
   bool diverged_ = false;  ///< told once
 
   // Requests.
-  std::vector<Request> arrived_writes_;  ///< of this step
-  std::vector<Request> arrived_reads_;   ///< of this step
-  std::vector<ReadyRead> ready_reads_;
-  SeenForwards seen_forwards_;
+  Ballot led_ballot_;  ///< the last with which this process has led
 };
 
 }  // namespace ordeal::multipaxos

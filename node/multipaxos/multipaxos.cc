@@ -104,8 +104,4 @@ Result<std::unique_ptr<Protocol>> make_multipaxos(MultiPaxosConfig config, const
       std::make_unique<Core>(std::move(config), *plants, std::move(*recovered), now, rng));
 }
 
-std::span<const Plant> multipaxos_plants() {
-  return all_plants();
-}
-
 }  // namespace ordeal::multipaxos

@@ -194,7 +194,8 @@ void Core::become_leader() {
   following_ = lead.ballot;
   restart_claims();
   lead.settled = std::max({lead.found_to, lead.floor, chosen()});
-  seen_forwards_ = {lead.ballot, {}};
+  led_ballot_ = lead.ballot;
+  seen_forwards_.clear();
   event("became-leader",
         fmt::format("{} leads ballot {} from slot {}; {} slots to settle first", node_name(config_.self),
                     to_text(lead.ballot), chosen() + 1, lead.settled - chosen()));

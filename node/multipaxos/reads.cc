@@ -16,7 +16,7 @@ void Core::start_reads() {
   if (!lead.tally.leads(members(), quorum_)) return;
   // PLANT P14: what is executed is enough.
   if (chosen() < lead.settled && !plants_.has(Bug::kP14)) return;
-  if (lease_holds()) return confirm(std::exchange(lead.arrived_reads, {}), chosen());
+  if (lease_holds()) return make_ready(std::exchange(lead.arrived_reads, {}), chosen());
   // One round for everything that arrived in this step.
   start_round();
   lead.rounds.push_back({lead.round, chosen(), std::exchange(lead.arrived_reads, {})});
@@ -57,7 +57,7 @@ void Core::confirm_rounds() {
     if (reached<std::uint64_t>(voters, needed, answered) < lead.rounds.front().round) return;
     ReadRound confirmed = std::move(lead.rounds.front());
     lead.rounds.pop_front();
-    confirm(std::move(confirmed.reads), confirmed.index);
+    make_ready(std::move(confirmed.reads), confirmed.index);
   }
 }
 
@@ -65,12 +65,6 @@ void Core::restart_rounds() {
   // The answers that they wait for may be those of nodes that are no longer asked.
   for (ReadRound& round : std::exchange(proposing_->rounds, {}))
     std::move(round.reads.begin(), round.reads.end(), std::back_inserter(proposing_->arrived_reads));
-}
-
-void Core::confirm(std::vector<Request> reads, LogIndex index) {
-  for (Request& read : reads) {
-    ready_reads_.push_back({index, std::move(read), clock() + config_.forward_timeout});
-  }
 }
 
 }  // namespace ordeal::multipaxos

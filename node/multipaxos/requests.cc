@@ -8,11 +8,6 @@
 
 namespace ordeal::multipaxos {
 
-namespace {
-/// Senders of forwarded requests that are told apart within one ballot; restarts make new ones.
-constexpr std::size_t kForwardSendersMax = 4096;
-}  // namespace
-
 void Core::take(const ClientRequest& input) {
   ORDEAL_CHECK(!input.command.empty());
   const Origin origin{config_.self, input.id};
@@ -58,11 +53,6 @@ void Core::enqueue(Request request) {
 
 // --- Answers ---------------------------------------------------------------------------------------------
 
-void Core::refuse_all(std::vector<Request>& requests, RefusalCode code) {
-  for (const Request& request : requests) refuse(request.origin, code);
-  requests.clear();
-}
-
 void Core::abandon_proposals() {
   // What never got a slot never happened.
   for (const Waiting& waiting : std::exchange(proposing_->queue, {})) {
@@ -96,22 +86,6 @@ void Core::forward(std::vector<Forward::Item> items) {
   send(leader_, following_, message);
 }
 
-void Core::abandon_forwards() {
-  // The leader to which they were passed on may have taken them.
-  for (const auto& [number, forwarded] : std::exchange(forwards_, {})) {
-    refuse({config_.self, forwarded.id}, RefusalCode::kTimeout);
-  }
-}
-
-void Core::expire_requests() {
-  expire_forwards();
-  std::erase_if(ready_reads_, [this](const ReadyRead& ready) {
-    if (ready.deadline > clock()) return false;
-    refuse(ready.read.origin, RefusalCode::kTimeout);
-    return true;
-  });
-}
-
 void Core::handle(NodeId /*from*/, const Ballot& /*ballot*/, ForwardReplies& m) {
   take_replies(m, [](RequestId /*id*/, const Forwarded& /*forwarded*/) {});
 }
@@ -120,10 +94,7 @@ void Core::handle(NodeId from, const Ballot& ballot, Forward& m) {
   // Taken at most once, however often the network brings it: 1. only the leader of the very ballot for which
   // it was meant, in the very process that won it, takes it; 2. within that ballot messages are told apart by
   // their number. Silence is the only safe answer to a repetition: a refusal would say that nothing happened.
-  if (ballot != seen_forwards_.ballot) return;
-  const auto sender = std::pair(from, m.incarnation);
-  if (seen_forwards_.windows.size() >= kForwardSendersMax && !seen_forwards_.windows.contains(sender)) return;
-  if (!seen_forwards_.windows[sender].admit(m.number)) return;
+  if (ballot != led_ballot_ || !admit_forward(from, m.incarnation, m.number)) return;
   for (Forward::Item& item : m.items) {
     Request request{{from, item.id}, std::move(item.command)};
     if (!leads()) {

@@ -3,6 +3,7 @@
 #include "node/crdt/crdt.h"
 #include "node/crdt/invariants.h"
 #include "node/crdt/message.h"
+#include "node/crdt/plants.h"
 #include "node/protocols/rows.h"
 
 #include <fmt/format.h>
@@ -110,7 +111,7 @@ const ProtocolRow& crdt_row() {
       .model = "causal-convergence",
       .powers = {.merges = true, .sessions = false},
       .settings = kCrdtSettings,
-      .plants = crdt::crdt_plants(),
+      .plants = crdt::all_plants(),
       .coverage = kCrdtCoverage,
       .message_kinds = crdt::kind_names(),
       .make = make_crdt_core,

@@ -3,6 +3,7 @@
 #include "node/multipaxos/invariants.h"
 #include "node/multipaxos/message.h"
 #include "node/multipaxos/multipaxos.h"
+#include "node/multipaxos/plants.h"
 #include "node/multipaxos/quorum.h"
 #include "node/protocols/rows.h"
 
@@ -144,7 +145,7 @@ const ProtocolRow& multipaxos_row() {
       .model = "linearizable",
       .powers = {.leader = true, .log = true, .transfer = true, .members = true, .majority = true},
       .settings = kMultiPaxosSettings,
-      .plants = multipaxos::multipaxos_plants(),
+      .plants = multipaxos::all_plants(),
       .coverage = kMultiPaxosCoverage,
       .message_kinds = multipaxos::kind_names(),
       .make = make_multipaxos_core,

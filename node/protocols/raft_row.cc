@@ -3,6 +3,7 @@
 #include "node/protocols/rows.h"
 #include "node/raft/invariants.h"
 #include "node/raft/message.h"
+#include "node/raft/plants.h"
 #include "node/raft/raft.h"
 
 #include <fmt/format.h>
@@ -130,7 +131,7 @@ const ProtocolRow& raft_row() {
       .model = "linearizable",
       .powers = {.leader = true, .log = true, .transfer = true, .members = true, .majority = true},
       .settings = kRaftSettings,
-      .plants = raft::raft_plants(),
+      .plants = raft::all_plants(),
       .plant_without_sessions = "R18",
       .message_kinds = raft::kind_names(),
       .make = make_core,

@@ -13,17 +13,6 @@ void Core::commit_to(LogIndex index) {
   if (index > commit_) commit_ = index;
 }
 
-void Core::answer_ready_reads() {
-  if (installing_ || ready_reads_.empty()) return;
-  // Thesis 6.4: a read waits until the state has everything up to its read index.
-  const auto waits = [this](const ReadyRead& ready) { return ready.index > handed_out_; };
-  const auto ready = std::stable_partition(ready_reads_.begin(), ready_reads_.end(), waits);
-  for (auto it = ready; it != ready_reads_.end(); ++it) {
-    out_.answers.push_back({{config_.self, it->request.id}, std::move(it->request.command)});
-  }
-  ready_reads_.erase(ready, ready_reads_.end());
-}
-
 void Core::compact() {
   // Raft 7. The state is the snapshot: entries that were executed can go, but for a few that save lagging
   // peers from having to fetch the whole state.

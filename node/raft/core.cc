@@ -161,14 +161,8 @@ void Core::fail_storage(const Error& error) {
   if (lead_) stop_leading("its log cannot be read");
   role_ = Role::kFollower;
   leader_ = kNoNode;
-  abandon_forwards();
-  for (const ReadyRead& ready : ready_reads_)
-    refuse({config_.self, ready.request.id}, RefusalCode::kNoLeader);
-  ready_reads_.clear();
-  refuse_all(arrived_reads_, RefusalCode::kNoLeader);
-  refuse_all(arrived_writes_, RefusalCode::kNoLeader);
-  failed_ = true;
-  event("storage-error", "this node stops participating: " + error.message);
+  abandon_passed_on();
+  stop_participating(error);
 }
 
 void Core::persist_hard_state() {
@@ -246,17 +240,6 @@ void Core::inspect(LogIndex marks_from, Inspection& seen) const {
   }
 }
 
-namespace {
-
-const Core& core_of(const Protocol& core) {
-  // The class is final: comparing types is enough, and costs next to nothing where a dynamic_cast would
-  // search.
-  ORDEAL_CHECK(typeid(core) == typeid(Core));
-  return static_cast<const Core&>(core);
-}
-
-}  // namespace
-
 Inspection inspect(const Protocol& core, LogIndex marks_from) {
   Inspection seen;
   inspect(core, marks_from, seen);
@@ -264,7 +247,10 @@ Inspection inspect(const Protocol& core, LogIndex marks_from) {
 }
 
 void inspect(const Protocol& core, LogIndex marks_from, Inspection& seen) {
-  core_of(core).inspect(marks_from, seen);
+  // The class is final: comparing types is enough, and costs next to nothing where a dynamic_cast would
+  // search.
+  ORDEAL_CHECK(typeid(core) == typeid(Core));
+  static_cast<const Core&>(core).inspect(marks_from, seen);
 }
 
 }  // namespace ordeal::raft

@@ -15,7 +15,6 @@
 // A step takes inputs one after the other, then time, then finishes: what many inputs asked for leaves
 // together.
 
-#include "common/replay_window.h"
 #include "node/kv/state_view.h"
 #include "node/log_replica.h"
 #include "node/raft/inspection.h"
@@ -62,11 +61,6 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
  private:
   enum class Role { kFollower, kPreCandidate, kCandidate, kLeader };
 
-  /// A request of this node's own client.
-  struct Request {
-    RequestId id;
-    Bytes command;
-  };
   struct RemoteRead {
     NodeId node;
     std::uint64_t number = 0;  ///< of its ReadIndexRequest
@@ -82,12 +76,6 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
     std::uint64_t round = 0;
     LogIndex index;
     ReadBatch reads;
-  };
-  /// A read that may be answered as soon as the state includes entry `index`.
-  struct ReadyRead {
-    LogIndex index;
-    Request request;
-    MonotonicTime deadline;
   };
   /// Reads of this follower that wait for the leader's read index.
   struct AskedReads {
@@ -139,11 +127,6 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
     bool lease_void = false;  ///< a TimeoutNow is somewhere on the network
     std::optional<Change> change;
     std::map<NodeId, WallTime> wall_promises;  ///< planted bug R9 alone
-  };
-  /// Messages with forwarded requests that were seen as the leader of `term`.
-  struct SeenForwards {
-    Term term;
-    std::map<std::pair<NodeId, std::uint64_t>, ReplayWindow> windows;
   };
 
   // --- core.cc -------------------------------------------------------------------------------------------
@@ -225,14 +208,14 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
 
   // --- apply.cc ------------------------------------------------------------------------------------------
   void commit_to(LogIndex index);
-  void answer_ready_reads();
   void compact();
 
   // --- requests.cc ---------------------------------------------------------------------------------------
   void propose(Origin origin, const Bytes& command);
   void abandon_proposals();
   void answer_from_log(const Proposal& proposal);
-  void abandon_forwards();
+  /// And the reads that wait for a read index.
+  void abandon_passed_on();
   void expire_requests();
   void start_writes();
   void forward_again(RequestId id, const Bytes& command);
@@ -244,7 +227,6 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   void ask_read_index();
   void confirm_rounds();
   void confirm(ReadBatch reads, LogIndex index);
-  void refuse_all(std::vector<Request>& requests, RefusalCode code);
   void refuse_reads(ReadBatch& reads);
   [[nodiscard]] bool lease_holds() const { return lease_left(now_) > Duration(); }
   [[nodiscard]] Duration lease_left(Now now) const;
@@ -293,13 +275,10 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   std::map<NodeId, bool> votes_;  ///< (pre-)candidate
   Ticket own_vote_;               ///< candidate: counts when this is durable
   std::optional<Leading> lead_;
-  SeenForwards seen_forwards_;
+  Term led_term_;  ///< the last in which this process has led
 
-  std::vector<Request> arrived_writes_;        ///< of this step
-  std::vector<Request> arrived_reads_;         ///< of this step
   std::uint64_t asked_number_;                 ///< last used; from incarnation_ on
   std::map<std::uint64_t, AskedReads> asked_;  ///< by number, which is by time
-  std::vector<ReadyRead> ready_reads_;
 
   std::optional<IncomingSnapshot> incoming_;
 };

@@ -142,11 +142,12 @@ void Core::become_leader() {
   role_ = Role::kLeader;
   leader_ = config_.self;
   votes_.clear();
-  abandon_forwards();
+  abandon_passed_on();
   incoming_.reset();
   lead_ = Leading{};
   lead_->first_own = log_.last_index() + 1;
-  seen_forwards_ = {term_, {}};
+  led_term_ = term_;
+  seen_forwards_.clear();
   sync_peers(lead_->first_own);
   // Raft 8: a no-op opens the term. It commits what earlier terms left behind, tells how far that is, and is
   // the first message that the others hear from their new leader.
@@ -166,7 +167,7 @@ void Core::follow(Term term, NodeId leader) {
     persist_hard_state();
     // What the log has beyond the commit index may not be the new leader's.
     verified_ = commit_;
-    abandon_forwards();
+    abandon_passed_on();
   }
   if (leader != leader_ && leader != kNoNode) {
     event("follows",

@@ -38,6 +38,7 @@ enum class Bug : std::uint8_t {
 };
 
 /// In the order of `Bug`.
+/// R18 is carried out by whoever serialises the state; this core knows it and ignores it.
 [[nodiscard]] std::span<const Plant> all_plants();
 using PlantSet = PlantSetOf<Bug, all_plants>;
 

@@ -97,8 +97,4 @@ Result<std::unique_ptr<Protocol>> make_raft(RaftConfig config, const StoreView& 
       std::make_unique<Core>(std::move(config), *plants, std::move(*recovered), now, rng));
 }
 
-std::span<const Plant> raft_plants() {
-  return all_plants();
-}
-
 }  // namespace ordeal::raft

@@ -70,9 +70,7 @@ void Core::confirm_rounds() {
 }
 
 void Core::confirm(ReadBatch reads, LogIndex index) {
-  for (Request& request : reads.local) {
-    ready_reads_.push_back({index, std::move(request), clock() + config_.forward_timeout});
-  }
+  make_ready(std::move(reads.local), index);
   for (const RemoteRead& remote : reads.remote) send(remote.node, ReadIndexReply{remote.number, true, index});
 }
 
@@ -109,9 +107,7 @@ void Core::handle(NodeId /*from*/, Term /*term*/, ReadIndexReply& m) {
   asked_.erase(asked);
   // A read that was not confirmed has no effect: the client may ask again.
   if (!m.confirmed) return refuse_all(reads, RefusalCode::kNoLeader);
-  for (Request& request : reads) {
-    ready_reads_.push_back({m.index, std::move(request), clock() + config_.forward_timeout});
-  }
+  make_ready(std::move(reads), m.index);
 }
 
 }  // namespace ordeal::raft

@@ -6,25 +6,21 @@
 
 namespace ordeal::raft {
 
-namespace {
-/// Senders of forwarded requests that are told apart within one term; restarts make new ones.
-constexpr std::size_t kForwardSendersMax = 4096;
-}  // namespace
-
 void Core::take(const ClientRequest& input) {
   ORDEAL_CHECK(!input.command.empty());
-  if (failed_) return refuse({config_.self, input.id}, RefusalCode::kNoLeader);
+  const Origin origin{config_.self, input.id};
+  if (failed_) return refuse(origin, RefusalCode::kNoLeader);
   if (input.read_only && config_.read_mode == ReadMode::kLocal)
-    return ready_reads_.push_back({LogIndex(), {input.id, input.command}, clock() + config_.forward_timeout});
+    return ready_reads_.push_back({LogIndex(), {origin, input.command}, clock() + config_.forward_timeout});
   const bool as_read = input.read_only && config_.read_mode != ReadMode::kLog;
-  (as_read ? arrived_reads_ : arrived_writes_).push_back({input.id, input.command});
+  (as_read ? arrived_reads_ : arrived_writes_).push_back({origin, input.command});
 }
 
 void Core::start_writes() {
   if (arrived_writes_.empty()) return;
   std::vector<Request> requests = std::exchange(arrived_writes_, {});
   if (lead_) {
-    for (Request& request : requests) propose({config_.self, request.id}, request.command);
+    for (Request& request : requests) propose(request.origin, request.command);
     return;
   }
   if (leader_ == kNoNode) return refuse_all(requests, RefusalCode::kNoLeader);
@@ -38,7 +34,7 @@ void Core::start_writes() {
       bytes = 0;
     }
     bytes += request.command.size();
-    Forwarded forwarded{request.id, clock() + config_.forward_timeout, {}};
+    Forwarded forwarded{request.origin.id, clock() + config_.forward_timeout, {}};
     if (plants_.has(Bug::kR23)) forwarded.command = request.command;
     forwards_.emplace(++forward_number_, std::move(forwarded));
     message.items.push_back({RequestId{incarnation_ + forward_number_}, std::move(request.command)});
@@ -59,11 +55,6 @@ void Core::propose(Origin origin, const Bytes& command) {
 }
 
 // --- Answers ---------------------------------------------------------------------------------------------
-
-void Core::refuse_all(std::vector<Request>& requests, RefusalCode code) {
-  for (const Request& request : requests) refuse({config_.self, request.id}, code);
-  requests.clear();
-}
 
 void Core::abandon_proposals() {
   // What is committed will still be executed and answered. The rest may or may not be: nobody knows.
@@ -91,11 +82,8 @@ void Core::answer_from_log(const Proposal& proposal) {
 
 // --- Forwarding: the follower's side ---------------------------------------------------------------------
 
-void Core::abandon_forwards() {
-  // The leader of the term in which they were passed on may have taken them into its log.
-  for (const auto& [number, forwarded] : std::exchange(forwards_, {})) {
-    refuse({config_.self, forwarded.id}, RefusalCode::kTimeout);
-  }
+void Core::abandon_passed_on() {
+  abandon_forwards();
   for (auto& [number, asked] : std::exchange(asked_, {})) refuse_all(asked.reads, RefusalCode::kNoLeader);
 }
 
@@ -105,11 +93,7 @@ void Core::expire_requests() {
     refuse_all(asked_.begin()->second.reads, RefusalCode::kTimeout);
     asked_.erase(asked_.begin());
   }
-  std::erase_if(ready_reads_, [this](const ReadyRead& ready) {
-    if (ready.deadline > clock()) return false;
-    refuse({config_.self, ready.request.id}, RefusalCode::kTimeout);
-    return true;
-  });
+  expire_ready_reads();
 }
 
 void Core::handle(NodeId /*from*/, Term /*term*/, ForwardReplies& m) {
@@ -130,10 +114,7 @@ void Core::handle(NodeId from, Term term, Forward& m) {
   // Taken at most once, however often the network brings it: 1. only the leader of the very term for which it
   // was meant, in the very process that won it, takes it; 2. within that term messages are told apart by
   // their number. Silence is the only safe answer to a repetition: a refusal would say that nothing happened.
-  if (term != seen_forwards_.term) return;
-  const auto sender = std::pair(from, m.incarnation);
-  if (seen_forwards_.windows.size() >= kForwardSendersMax && !seen_forwards_.windows.contains(sender)) return;
-  if (!seen_forwards_.windows[sender].admit(m.number)) return;
+  if (term != led_term_ || !admit_forward(from, m.incarnation, m.number)) return;
   for (const Forward::Item& item : m.items) {
     if (lead_) {
       propose({from, item.id}, item.command);
