@@ -72,36 +72,32 @@ class Transaction {
 
  private:
   Result<StepResult> run_step(const Step& step) {
-    switch (step.kind) {
-      case StepKind::kGet:
-        return get(step);
-      case StepKind::kPut:
-        return write(step.key, step.value);
-      case StepKind::kDelete:
-        return write(step.key, {});
-      case StepKind::kCas:
-        return compare_and_set(step);
-      case StepKind::kAppend:
-        return append(step);
-      case StepKind::kAdd:
-        return add(step);
-      case StepKind::kRemove:
-        return remove(step);
-      case StepKind::kRaise:
-        return raise(step);
-      case StepKind::kAcquire:
-      case StepKind::kExtend:
-      case StepKind::kRelease:
-      case StepKind::kAdvance:
-        break;  // They need a clock, which a replicated state machine does not have.
-    }
-    return StepResult{};
-  }
-
-  Result<StepResult> get(const Step& step) const {
+    if (step.kind == StepKind::kPut) return write(step.key, step.value);
+    if (step.kind == StepKind::kDelete) return write(step.key, {});
+    // They need a clock, which a replicated state machine does not have.
+    if (is_lock_step(step.kind)) return StepResult{};
     auto found = read(step.key);
     if (!found.ok()) return found.error();
-    return StepResult{true, std::move(found->value), found->version};
+    if (auto changed = change(step, found->value)) return *std::move(changed);
+    return StepResult{step.kind == StepKind::kGet, std::move(found->value), found->version};
+  }
+
+  /// None: the step only reads, or its condition does not hold. `found` is then as it was.
+  std::optional<StepResult> change(const Step& step, Stored& found) {
+    switch (step.kind) {
+      case StepKind::kCas:
+        return compare_and_set(step, found);
+      case StepKind::kAppend:
+        return append(step, found);
+      case StepKind::kAdd:
+        return add(step, found);
+      case StepKind::kRemove:
+        return remove(step, found);
+      case StepKind::kRaise:
+        return raise(step, found);
+      default:
+        return std::nullopt;
+    }
   }
 
   StepResult write(const Bytes& key, Stored value) {
@@ -109,22 +105,17 @@ class Transaction {
     return StepResult{true, {}, version_};
   }
 
-  Result<StepResult> compare_and_set(const Step& step) {
-    auto found = read(step.key);
-    if (!found.ok()) return found.error();
-    const bool matches = step.expected ? found->value == Stored(*step.expected)
-                                       : std::holds_alternative<std::monostate>(found->value);
-    if (!matches) return StepResult{false, std::move(found->value), found->version};
+  std::optional<StepResult> compare_and_set(const Step& step, const Stored& found) {
+    const bool matches =
+        step.expected ? found == Stored(*step.expected) : std::holds_alternative<std::monostate>(found);
+    if (!matches) return std::nullopt;
     return write(step.key, step.value);
   }
 
-  Result<StepResult> append(const Step& step) {
-    auto found = read(step.key);
-    if (!found.ok()) return found.error();
-    if (std::holds_alternative<Bytes>(found->value))
-      return StepResult{false, std::move(found->value), found->version};
+  std::optional<StepResult> append(const Step& step, Stored& found) {
+    if (std::holds_alternative<Bytes>(found)) return std::nullopt;
     std::vector<Bytes> list;
-    if (auto* stored = std::get_if<std::vector<Bytes>>(&found->value)) list = std::move(*stored);
+    if (auto* stored = std::get_if<std::vector<Bytes>>(&found)) list = std::move(*stored);
     list.push_back(step.value);
     if (size_of(list) > kValueSizeMax) {
       too_long_ = true;
@@ -136,11 +127,9 @@ class Transaction {
   }
 
   /// What nobody wrote is 0.
-  Result<StepResult> add(const Step& step) {
-    auto found = read(step.key);
-    if (!found.ok()) return found.error();
-    const auto sum = sum_of(found->value, step);
-    if (!sum) return StepResult{false, std::move(found->value), found->version};
+  std::optional<StepResult> add(const Step& step, const Stored& found) {
+    const auto sum = sum_of(found, step);
+    if (!sum) return std::nullopt;
     StepResult result = write(step.key, fmt::to_string(*sum));
     result.value = fmt::to_string(*sum);
     return result;
@@ -158,12 +147,10 @@ class Transaction {
   }
 
   /// What nobody wrote is 0.
-  Result<StepResult> raise(const Step& step) {
-    auto found = read(step.key);
-    if (!found.ok()) return found.error();
-    const auto held = number_in(found->value);
+  std::optional<StepResult> raise(const Step& step, const Stored& found) {
+    const auto held = number_in(found);
     if (held && *held < *read_number(step.value)) return write(step.key, step.value);
-    return StepResult{false, std::move(found->value), found->version};
+    return std::nullopt;
   }
 
   static std::optional<std::int64_t> number_in(const Stored& stored) {
@@ -173,15 +160,12 @@ class Transaction {
   }
 
   /// The first that is equal.
-  Result<StepResult> remove(const Step& step) {
-    auto found = read(step.key);
-    if (!found.ok()) return found.error();
-    auto* list = std::get_if<std::vector<Bytes>>(&found->value);
+  std::optional<StepResult> remove(const Step& step, Stored& found) {
+    auto* list = std::get_if<std::vector<Bytes>>(&found);
     const auto at = list == nullptr ? std::vector<Bytes>::iterator() : std::ranges::find(*list, step.value);
-    if (list == nullptr || at == list->end())
-      return StepResult{false, std::move(found->value), found->version};
+    if (list == nullptr || at == list->end()) return std::nullopt;
     list->erase(at);
-    return write(step.key, std::move(found->value));
+    return write(step.key, std::move(found));
   }
 
   Result<Record> read(const Bytes& key) const {
@@ -225,7 +209,21 @@ class KvStateMachine : public StateMachine {
       lookup = std::move(*found);
       if (lookup.answer) return Applied{{}, encode(*lookup.answer)};
     }
-    return run(state, index, *command, in_session, lookup, notes_forgotten);
+    Transaction transaction(state, index);
+    const auto reply = transaction.run(*command);
+    if (!reply.ok()) return reply.error();
+    Applied applied;
+    applied.reply = encode(*reply);
+    // PLANT K1: what came before the step that was not ok stays.
+    const bool takes_effect =
+        reply->code == ReplyCode::kCommitted || (reply->code == ReplyCode::kAborted && !options_.rolls_back);
+    if (takes_effect) transaction.write_to(applied.batch);
+    if (in_session && reply->code != ReplyCode::kInvalid) {
+      const Status status = remember_reply(state, index, *command->session, lookup, applied.reply,
+                                           {options_.sessions_max, notes_forgotten}, applied.batch);
+      if (!status.ok()) return status.error();
+    }
+    return applied;
   }
 
   Result<Bytes> answer(const StoreView& state, LogIndex index, std::string_view bytes) const override {
@@ -237,25 +235,6 @@ class KvStateMachine : public StateMachine {
   }
 
  private:
-  Result<Applied> run(const StoreView& state, LogIndex index, const Command& command, bool in_session,
-                      const SessionLookup& lookup, bool notes_forgotten) const {
-    Transaction transaction(state, index);
-    const auto reply = transaction.run(command);
-    if (!reply.ok()) return reply.error();
-    Applied applied;
-    applied.reply = encode(*reply);
-    // PLANT K1: what came before the step that was not ok stays.
-    const bool takes_effect =
-        reply->code == ReplyCode::kCommitted || (reply->code == ReplyCode::kAborted && !options_.rolls_back);
-    if (takes_effect) transaction.write_to(applied.batch);
-    if (in_session && reply->code != ReplyCode::kInvalid) {
-      const Status status = remember_reply(state, index, *command.session, lookup, applied.reply,
-                                           {options_.sessions_max, notes_forgotten}, applied.batch);
-      if (!status.ok()) return status.error();
-    }
-    return applied;
-  }
-
   StateMachineOptions options_;
 };
 
