@@ -30,19 +30,18 @@ constexpr const char* kUsage =
     "With --pre-stop PID-FILE COMMAND..., run a container's preStop command, which may end its program.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
+int refuse(const std::string& why, const char* usage = "") {
+  std::fprintf(stderr, "ordeal-supervisor: %s\n%s", why.c_str(), usage);
+  return kBadArguments;
+}
+
 void run(const std::string& file, const std::string& pid_file) {
   std::ifstream stream(file);
   std::ostringstream text;
   text << stream.rdbuf();
-  if (!stream) {
-    std::fprintf(stderr, "ordeal-supervisor: cannot read %s\n", file.c_str());
-    _exit(kBadArguments);
-  }
+  if (!stream) _exit(refuse("cannot read " + file));
   const ordeal::supervisor::ReadTask read = ordeal::supervisor::read_task(text.str());
-  if (!read.problem.empty()) {
-    std::fprintf(stderr, "ordeal-supervisor: %s: %s\n", file.c_str(), read.problem.c_str());
-    _exit(kBadArguments);
-  }
+  if (!read.problem.empty()) _exit(refuse(file + ": " + read.problem));
   _exit(ordeal::supervisor::run_task(read.task, pid_file));
 }
 
@@ -55,10 +54,7 @@ int supervise_program(ordeal::supervisor::Supervision supervision, const std::st
 
 int supervise_container(const std::string& pid_file, const std::vector<std::string>& words) {
   const ordeal::supervisor::ReadTask read = ordeal::supervisor::container_task(words);
-  if (!read.problem.empty()) {
-    std::fprintf(stderr, "ordeal-supervisor: %s\n%s", read.problem.c_str(), kUsage);
-    return kBadArguments;
-  }
+  if (!read.problem.empty()) return refuse(read.problem, kUsage);
   if (!read.task.file_calls.empty()) setenv(ordeal::os::kFileCallsVariable, read.task.file_calls.c_str(), 1);
   // The program shares this stream, and may have left a line unfinished.
   const auto log = [](const std::string& line) {
@@ -83,15 +79,10 @@ int main(int argc, char** argv) {
     std::perror(argv[3]);
     return kBadArguments;
   }
-  if (argc == 2 && std::string(argv[1]) == "--read-entrypoints") {
-    std::fprintf(stderr, "ordeal-supervisor: %s\n", ordeal::supervisor::read_entrypoints().c_str());
-    return kBadArguments;
-  }
-  if (argc == 3 && std::string(argv[1]) == "--orders") {
-    std::fprintf(stderr, "ordeal-supervisor: %s: %s\n", argv[2],
-                 ordeal::supervisor::follow_orders(argv[2]).c_str());
-    return kBadArguments;
-  }
+  if (argc == 2 && std::string(argv[1]) == "--read-entrypoints")
+    return refuse(ordeal::supervisor::read_entrypoints());
+  if (argc == 3 && std::string(argv[1]) == "--orders")
+    return refuse(argv[2] + (": " + ordeal::supervisor::follow_orders(argv[2])));
   std::string task;
   std::string pid_file;
   std::string assertions;
@@ -109,17 +100,11 @@ int main(int argc, char** argv) {
                         : word == "--pid-file"   ? &pid_file
                         : word == "--assertions" ? &assertions
                                                  : nullptr;
-    if (into == nullptr || i + 1 == argc) {
-      std::fprintf(stderr, "ordeal-supervisor: %s '%s'\n%s",
-                   into == nullptr ? "unknown argument" : "a value is missing after", word.c_str(), kUsage);
-      return kBadArguments;
-    }
+    if (into == nullptr) return refuse("unknown argument '" + word + "'", kUsage);
+    if (i + 1 == argc) return refuse("a value is missing after '" + word + "'", kUsage);
     *into = argv[++i];
   }
-  if (task.empty() || pid_file.empty()) {
-    std::fprintf(stderr, "ordeal-supervisor: --task and --pid-file are required\n%s", kUsage);
-    return kBadArguments;
-  }
+  if (task.empty() || pid_file.empty()) return refuse("--task and --pid-file are required", kUsage);
   const auto log = [](const std::string& line) {
     std::fprintf(stderr, "%s%s\n", ordeal::supervisor::kLogPrefix, line.c_str());
   };
