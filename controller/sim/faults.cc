@@ -40,6 +40,17 @@ Weather worsened(Weather weather, const PacketFault& fault) {
   return weather;
 }
 
+/// Those of this kind that strike the node.
+template <class Fault>
+std::vector<const Fault*> faults_at(const std::map<FaultId, FaultSpec>& faults, NodeId node) {
+  std::vector<const Fault*> found;
+  for (const auto& [id, spec] : faults) {
+    const auto* fault = std::get_if<Fault>(&spec);
+    if (fault != nullptr && std::ranges::count(fault->nodes, node) > 0) found.push_back(fault);
+  }
+  return found;
+}
+
 }  // namespace
 
 void World::environment(EnvironmentRequest request) {
@@ -86,7 +97,7 @@ void World::environment(EnvironmentRequest request) {
 void World::answer(EnvironmentResult result) {
   const MonotonicTime at = now_ + between(kVerbMin, kVerbMax);
   result.latest = at;
-  queue_.push(at, EnvironmentAnswer{std::move(result)});
+  queue_.push(at, std::move(result));
 }
 
 void World::put_in_force(const FaultSpec& spec) {
@@ -142,10 +153,7 @@ void World::take_away(const FaultSpec& spec) {
       [&](const PartitionFault& fault) {
         for (const Cut& link : fault.cuts) uncut(link);
       },
-      [&](const KillFault& fault) {
-        for (const NodeId node : fault.nodes) restart(node);
-      },
-      [&](const PowerFault& fault) {
+      [&](const OneOf<KillFault, PowerFault> auto& fault) {
         for (const NodeId node : fault.nodes) restart(node);
       },
       [&](const PauseFault& fault) {
@@ -166,8 +174,9 @@ void World::take_away(const FaultSpec& spec) {
           return release_held();
         }
         refresh_links(fault.links);
-        if (!fault.clogged) return;
-        for (const Cut& link : fault.links) unclog(link);
+        for (const Cut& link : fault.links) {
+          if (fault.clogged && network_.unclog(link)) release(link);
+        }
       },
       [&](const DiskFault& fault) {
         for (const NodeId node : fault.nodes) {
@@ -189,8 +198,7 @@ bool World::in_force(const FaultSpec& spec) const {
       [&](const PartitionFault& fault) {
         return all(fault.cuts, [&](const Cut& link) { return !network_.open(link); });
       },
-      [&](const KillFault& fault) { return all(fault.nodes, down); },
-      [&](const PowerFault& fault) { return all(fault.nodes, down); },
+      [&](const OneOf<KillFault, PowerFault> auto& fault) { return all(fault.nodes, down); },
       [&](const PauseFault& fault) {
         return all(fault.nodes, [&](NodeId id) { return place(id).node->paused() || down(id); });
       },
@@ -234,10 +242,7 @@ void World::refresh_links(const std::vector<Cut>& links) {
 /// all jumps together have put it.
 bool World::shows(NodeId node, const ClockFault& asked) const {
   Duration jumps;
-  for (const auto& [id, spec] : faults_) {
-    const auto* fault = std::get_if<ClockFault>(&spec);
-    if (fault != nullptr && std::ranges::count(fault->nodes, node) > 0) jumps = jumps + fault->wall_jump;
-  }
+  for (const ClockFault* fault : faults_at<ClockFault>(faults_, node)) jumps += fault->wall_jump;
   const NodeClock& clock = place(node).node->clock();
   const Now here = clock.read(now_);
   const Now later = clock.read(now_ + seconds(1));
@@ -248,10 +253,7 @@ bool World::shows(NodeId node, const ClockFault& asked) const {
 
 std::int64_t World::clock_rate(NodeId node) const {
   std::int64_t ppm = 0;
-  for (const auto& [id, spec] : faults_) {
-    const auto* fault = std::get_if<ClockFault>(&spec);
-    if (fault != nullptr && std::ranges::count(fault->nodes, node) > 0) ppm += fault->rate_ppm;
-  }
+  for (const ClockFault* fault : faults_at<ClockFault>(faults_, node)) ppm += fault->rate_ppm;
   return std::max<std::int64_t>(ppm, -1'000'000);
 }
 
@@ -263,9 +265,7 @@ void World::refresh_clock(NodeId node) {
 
 DiskHealth World::disk_health(NodeId node) const {
   DiskHealth health = settings_.disk();
-  for (const auto& [id, spec] : faults_) {
-    const auto* fault = std::get_if<DiskFault>(&spec);
-    if (fault == nullptr || std::ranges::count(fault->nodes, node) == 0) continue;
+  for (const DiskFault* fault : faults_at<DiskFault>(faults_, node)) {
     health.full = health.full || fault->full;
     health.failing = health.failing || fault->failing_sync;
     health.lies = health.lies || fault->lies;
@@ -287,35 +287,22 @@ void World::refresh_disk(NodeId node) {
 }
 
 bool World::is_unreadable(NodeId node) const {
-  return std::any_of(faults_.begin(), faults_.end(), [&](const auto& fault) {
-    const auto* disk = std::get_if<DiskFault>(&fault.second);
-    return disk != nullptr && disk->unreadable && std::ranges::count(disk->nodes, node) > 0;
-  });
+  return std::ranges::any_of(faults_at<DiskFault>(faults_, node), &DiskFault::unreadable);
 }
 
 void World::uncut(Cut link) {
   if (network_.uncut(link)) release(link);
 }
 
-void World::unclog(Cut link) {
-  if (network_.unclog(link)) release(link);
-}
-
 void World::release(Cut link) {
   // In the order in which it was sent.
-  std::vector<Kept> waiting;
-  for (Kept& kept : kept_) {
+  std::vector<PeerArrival> waiting;
+  for (PeerArrival& kept : kept_) {
     if (kept.link == link) waiting.push_back(std::move(kept));
   }
-  std::erase_if(kept_, [&](const Kept& kept) { return kept.link == link; });
-  std::ranges::sort(waiting, {}, &Kept::message);
-  for (Kept& kept : waiting) {
-    const Network::Fate fate = network_.send(now_, link, kept.payload.size());
-    if (fate.second) queue_.push(*fate.second, PeerArrival{link, kept.life, kept.message, kept.payload});
-    if (fate.first)
-      queue_.push(*fate.first, PeerArrival{link, kept.life, kept.message, std::move(kept.payload)});
-    if (!fate.first && !fate.second) tell_lost(link, kept.message, "dropped by the network");
-  }
+  std::erase_if(kept_, [&](const PeerArrival& kept) { return kept.link == link; });
+  std::ranges::sort(waiting, {}, &PeerArrival::message);
+  for (PeerArrival& kept : waiting) transmit(std::move(kept));
 }
 
 World::MessageFate World::fate_by_kind(Cut link, std::string_view payload) {
@@ -340,9 +327,9 @@ World::MessageFate World::fate_by_kind(Cut link, std::string_view payload) {
 
 /// They also reach a receiver that has restarted since, as from the queue of a sender that reconnects.
 void World::release_held() {
-  for (Kept& held : std::exchange(held_, {})) {
+  for (PeerArrival& held : std::exchange(held_, {})) {
     if (fate_by_kind(held.link, held.payload) == MessageFate::kPasses) {
-      transmit(held.link, node(held.link.to).life(), held.message, std::move(held.payload));
+      transmit({held.link, node(held.link.to).life(), held.message, std::move(held.payload)});
     } else {
       held_.push_back(std::move(held));
     }
@@ -406,14 +393,12 @@ bool World::wants_members() const {
 
 /// Those that all members faults in force leave; without any: everybody.
 bool World::ask_for_members() {
-  std::vector<NodeId> everybody;
-  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) everybody.push_back(NodeId(n));
   std::vector<MembersFault> wanted;
   for (const auto& [id, spec] : faults_) {
     const auto* fault = std::get_if<MembersFault>(&spec);
     if (fault != nullptr) wanted.push_back(*fault);
   }
-  const Membership members = combine_members(std::move(everybody), wanted);
+  const Membership members = combine_members(settings_.nodes(), wanted);
   bool agreed = false;
   for (Place& at : places_) agreed = at.node->change_members(now_, members) || agreed;
   return agreed;
@@ -427,9 +412,8 @@ void World::heal_everything() {
     settle(id, EnvironmentOutcome::kDeclined, kGivenUp);
     take_away(spec);
   }
-  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) {
-    Node& at = node(NodeId(n));
-    if (!at.running()) start_node(NodeId(n));
+  for (const NodeId id : settings_.nodes()) {
+    if (!node(id).running()) start_node(id);
   }
 }
 

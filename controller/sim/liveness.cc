@@ -25,12 +25,16 @@ std::uint64_t progress_of(Node& node, const ProtocolStatus& status) {
 
 }  // namespace
 
+std::vector<NodeId> World::honest_nodes() const {
+  std::vector<NodeId> honest = settings_.nodes();
+  std::erase_if(honest, [&](NodeId id) { return settings_.is_twin(id); });
+  return honest;
+}
+
 bool World::has_only_tolerated_crashes() const {
   const auto is_crash = [](const auto& fault) { return traits_of(fault.second).fate == NodeFate::kStopped; };
-  std::uint32_t honest = 0;
-  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) {
-    if (place(NodeId(n)).node->running() && !settings_.is_twin(NodeId(n))) ++honest;
-  }
+  const auto honest = std::ranges::count_if(
+      settings_.nodes(), [&](NodeId id) { return place(id).node->running() && !settings_.is_twin(id); });
   return !faults_.empty() && std::ranges::all_of(faults_, is_crash) &&
          honest >= settings_.endurance().nodes_needed;
 }
@@ -184,10 +188,7 @@ void World::await_backlog(const std::vector<NodeId>& core) {
 
 /// Heals all honest nodes, or only as many as the protocol needs, and returns them.
 std::vector<NodeId> World::heal_enough(const std::vector<Cut>& cuts) {
-  std::vector<NodeId> core;
-  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) {
-    if (!settings_.is_twin(NodeId(n))) core.emplace_back(n);
-  }
+  std::vector<NodeId> core = honest_nodes();
   rng_.shuffle(core);
   std::size_t needed = settings_.endurance().nodes_needed;
   if (needed == 0) needed = settings_.protocol().powers.majority ? plan_.nodes / 2 + 1 : plan_.nodes;
@@ -259,13 +260,12 @@ std::optional<std::string> World::check_liveness() {
   // A change that an earlier leader had begun can still take effect, and a node that is far behind can take
   // an old membership for the restored one. The healed nodes then need not be a quorum, but all nodes are.
   needed_all_nodes_ = true;
-  std::vector<NodeId> honest;
-  for (std::uint32_t from = 1; from <= plan_.nodes; ++from) {
-    if (!settings_.is_twin(NodeId(from))) honest.emplace_back(from);
-    for (std::uint32_t to = 1; to <= plan_.nodes; ++to) {
-      while (!network_.open({NodeId(from), NodeId(to)})) uncut({NodeId(from), NodeId(to)});
+  for (const NodeId from : settings_.nodes()) {
+    for (const NodeId to : settings_.nodes()) {
+      while (!network_.open({from, to})) uncut({from, to});
     }
   }
+  const std::vector<NodeId> honest = honest_nodes();
   rescue(honest, {});
   if (!everybody_votes() && !broken_) return kNotRestored;
   return ask(honest);

@@ -5,63 +5,48 @@
 
 namespace ordeal::sim {
 
+namespace {
+
+struct MarkRow {
+  std::string_view text;
+  bool ProtocolPowers::*needs = nullptr;
+};
+
+/// In the order of Mark.
+constexpr std::array<MarkRow, kMarkCount> kMarkRows = {{
+    {"another leader elected", &ProtocolPowers::leader},
+    {"vote split between two candidates of a term", &ProtocolPowers::leader},
+    {"leader stepped down", &ProtocolPowers::leader},
+    {"leader crashed", &ProtocolPowers::leader},
+    {"a majority down at once"},
+    {"leader replaced while paused", &ProtocolPowers::leader},
+    {"power loss dropped unsynced writes"},
+    {"divergent tail of a log truncated", &ProtocolPowers::log},
+    {"snapshot installed", &ProtocolPowers::log},
+    {"snapshot installed while the leader changed", &ProtocolPowers::log},
+    {"membership changed", &ProtocolPowers::members},
+    {"leader elected during a membership change", &ProtocolPowers::members},
+    {"leadership transferred", &ProtocolPowers::transfer},
+    {"leadership transfer abandoned", &ProtocolPowers::transfer},
+    {"node stopped by a disk error"},
+    {"entry committed before it was durable on the leader", &ProtocolPowers::log},
+    {"entry committed before any follower knew", &ProtocolPowers::log},
+    {"commit index forgotten in a crash", &ProtocolPowers::log},
+    {"vote granted while another leader was active", &ProtocolPowers::leader},
+    {"write acknowledged after a retry"},
+    {"write with unknown outcome observed later"},
+}};
+
+}  // namespace
+
 std::string_view to_text(Mark mark) {
-  constexpr std::array<std::string_view, kMarkCount> kTexts = {
-      "another leader elected",
-      "vote split between two candidates of a term",
-      "leader stepped down",
-      "leader crashed",
-      "a majority down at once",
-      "leader replaced while paused",
-      "power loss dropped unsynced writes",
-      "divergent tail of a log truncated",
-      "snapshot installed",
-      "snapshot installed while the leader changed",
-      "membership changed",
-      "leader elected during a membership change",
-      "leadership transferred",
-      "leadership transfer abandoned",
-      "node stopped by a disk error",
-      "entry committed before it was durable on the leader",
-      "entry committed before any follower knew",
-      "commit index forgotten in a crash",
-      "vote granted while another leader was active",
-      "write acknowledged after a retry",
-      "write with unknown outcome observed later",
-  };
-  return kTexts[static_cast<std::size_t>(mark)];
+  return kMarkRows[static_cast<std::size_t>(mark)].text;
 }
 
 bool can_reach(Mark mark, const ProtocolPowers& powers) {
-  switch (mark) {
-    case Mark::kLeaderReplaced:
-    case Mark::kVoteSplit:
-    case Mark::kLeaderSteppedDown:
-    case Mark::kLeaderCrashed:
-    case Mark::kPausedLeaderDeposed:
-    case Mark::kVoteAgainstLeader:
-      return powers.leader;
-    case Mark::kDivergentTailCut:
-    case Mark::kSnapshotInstalled:
-    case Mark::kSnapshotAcrossLeaders:
-    case Mark::kCommittedBeforeOwnDisk:
-    case Mark::kCommittedBeforeOthersKnew:
-    case Mark::kCommitForgotten:
-      return powers.log && powers.leader;
-    case Mark::kMembersChanged:
-    case Mark::kElectedInJoint:
-      return powers.members;
-    case Mark::kTransferDone:
-    case Mark::kTransferAbandoned:
-      return powers.transfer;
-    case Mark::kQuorumCrashed:
-    case Mark::kPowerTookWrites:
-    case Mark::kSyncErrorEndedNode:
-    case Mark::kRetriedWrite:
-    case Mark::kLateWrite:
-      break;
-  }
-  return true;
+  const auto needs = kMarkRows[static_cast<std::size_t>(mark)].needs;
+  // Those of a log are about what a leader does with it.
+  return needs == nullptr || (powers.*needs && (needs != &ProtocolPowers::log || powers.leader));
 }
 
 void Marks::happened(NodeId node, std::string_view event, Term term, bool joint) {

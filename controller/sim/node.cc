@@ -104,7 +104,7 @@ void Node::request(MonotonicTime now, std::uint64_t token, std::string method, s
   auto* command = std::get_if<host::KvCall>(&call.what);
   ORDEAL_CHECK(command != nullptr);  // Clients ask for nothing else.
   if (!command->read_only && storage_.disk_full())
-    return answer(token, host::make_fault(host::ApiError::kDiskFull, "the disk is full"));
+    return answer(token, host::HttpFault{host::ApiError::kDiskFull, "the disk is full"});
   inbox_.submissions.push_back({token, std::move(command->command), command->read_only});
   run(now);
 }
@@ -123,25 +123,22 @@ void Node::wake(MonotonicTime now) {
 }
 
 bool Node::transfer(MonotonicTime now, NodeId target) {
-  const auto agreed = std::make_shared<bool>(false);
-  control(now, [target, agreed](host::Core& core, Now at) {
-    *agreed = core.transfer_leadership(at, target).ok();
-  });
-  return *agreed;
+  return ask(now, [target](host::Core& core, Now at) { return core.transfer_leadership(at, target); });
 }
 
 bool Node::change_members(MonotonicTime now, const Membership& members) {
-  const auto agreed = std::make_shared<bool>(false);
-  control(now, [members, agreed](host::Core& core, Now at) {
-    *agreed = core.change_members(at, members.voters, members.learners).ok();
+  return ask(now, [members](host::Core& core, Now at) {
+    return core.change_members(at, members.voters, members.learners);
   });
-  return *agreed;
 }
 
-void Node::control(MonotonicTime now, host::Control control) {
-  if (!running()) return;
-  inbox_.controls.push_back(std::move(control));
-  if (!paused_) run(now);
+bool Node::ask(MonotonicTime now, std::function<Status(host::Core&, Now)> change) {
+  if (!running()) return false;
+  const auto agreed = std::make_shared<bool>(false);
+  inbox_.controls.emplace_back(
+      [agreed, change = std::move(change)](host::Core& core, Now at) { *agreed = change(core, at).ok(); });
+  wake(now);
+  return *agreed;
 }
 
 // --- The core ---------------------------------------------------------------------------------------------

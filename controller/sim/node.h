@@ -93,7 +93,8 @@ class Node : private host::CoreOutlet, private host::StorageSink {
 
   void run(MonotonicTime now);
   void answer(std::uint64_t token, const host::HttpAnswer& answer);
-  void control(MonotonicTime now, host::Control control);
+  /// Whether the core has done it at once.
+  bool ask(MonotonicTime now, std::function<Status(host::Core&, Now)> change);
   void refuse_data(std::string reason);
 
   NodeId id_;

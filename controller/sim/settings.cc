@@ -125,10 +125,8 @@ Result<Settings> Settings::read(const Plan& plan) {
   settings.twins_ = twinned_nodes(settings.core_.settings);
   settings.too_many_twins_ = why_too_many_twins(*settings.protocol_, settings.core_);
   const SimPlan& sim = plan.sim;
-  settings.clock_offset_max_ = sim.clock_offset_max;
   settings.weather_ = {sim.delay_min, sim.delay_max,  sim.exponential, sim.slow,      sim.slow_max,
                        sim.loss,      sim.duplicates, sim.overtaking,  sim.bandwidth, sim.kept_by_cuts};
-  settings.client_way_ = {sim.client_delay_min, sim.client_delay_max, sim.client_loss};
   settings.disk_.sync_min = sim.sync_min;
   settings.disk_.sync_max = sim.sync_max;
   const host::MapState nothing;

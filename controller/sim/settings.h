@@ -21,13 +21,6 @@
 
 namespace ordeal::sim {
 
-/// Shares are of 1,000.
-struct ClientWay {
-  Duration delay_min;
-  Duration delay_max;
-  std::uint32_t loss = 0;
-};
-
 class Settings {
  public:
   /// kInvalidArgument: a flag's value, a plant or a combination that the node would refuse too.
@@ -46,8 +39,6 @@ class Settings {
 
   [[nodiscard]] const Weather& weather() const { return weather_; }
   [[nodiscard]] const DiskHealth& disk() const { return disk_; }
-  /// The way between a client and a node.
-  [[nodiscard]] const ClientWay& client_way() const { return client_way_; }
   [[nodiscard]] Duration request_timeout() const { return core_.request_timeout; }
   /// Or what a protocol without elections has instead: Endurance::patience.
   [[nodiscard]] Duration election_timeout() const { return endurance_.patience; }
@@ -56,6 +47,7 @@ class Settings {
   /// Whether a node that is heard but deaf leaves the others in peace.
   [[nodiscard]] bool bears_deaf_nodes() const { return endurance_.deaf_nodes; }
   [[nodiscard]] const Endurance& endurance() const { return endurance_; }
+  [[nodiscard]] const std::vector<NodeId>& nodes() const { return core_.voters; }
   [[nodiscard]] bool is_twin(NodeId node) const { return std::ranges::find(twins_, node) != twins_.end(); }
   /// Why the protocol guarantees nothing. None: it tolerates the twins.
   [[nodiscard]] const std::optional<std::string>& too_many_twins() const { return too_many_twins_; }
@@ -74,8 +66,6 @@ class Settings {
     return !endurance_.clock_drift_max ||
            std::abs(ppm) * (endurance_.patience.ns() / 1'000'000) < endurance_.clock_drift_max->ns();
   }
-  /// How far each node's clocks may be from the world's when it begins.
-  [[nodiscard]] Duration clock_offset_max() const { return clock_offset_max_; }
 
  private:
   Settings() = default;
@@ -86,8 +76,6 @@ class Settings {
   Endurance endurance_;
   Weather weather_;
   DiskHealth disk_;
-  ClientWay client_way_;
-  Duration clock_offset_max_;
   std::vector<NodeId> twins_;
   std::optional<std::string> too_many_twins_;
 };

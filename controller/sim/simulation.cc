@@ -99,21 +99,9 @@ void excuse(const Plan& plan, SimResult& result) {
 }  // namespace
 
 std::string_view to_text(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::kGood:
-      return "good";
-    case Outcome::kInvariant:
-      return "invariant";
-    case Outcome::kHistory:
-      return "history";
-    case Outcome::kLiveness:
-      return "liveness";
-    case Outcome::kNode:
-      return "node";
-    case Outcome::kUnknown:
-      return "unknown";
-  }
-  return "unknown";
+  constexpr std::array kNames = {"good", "invariant", "history", "liveness", "node", "unknown"};
+  static_assert(kNames.size() == static_cast<std::size_t>(Outcome::kUnknown) + 1);
+  return kNames.at(static_cast<std::size_t>(outcome));
 }
 
 bool judges_recovery(const Plan& plan, const Settings& settings) {

@@ -38,35 +38,11 @@ void DiskStorage::apply(Batch effects, LogIndex index) {
 }
 
 void DiskStorage::carry_out(SnapshotStep step, LogIndex applied) {
-  std::visit([&](auto& what) { snapshot(what, applied); }, step);
+  if (std::holds_alternative<SnapshotStage>(step)) ++parts_staged_;
+  auto installed = snapshots_.carry_out(step, applied, state_, reports_);
+  if (!installed.ok()) return sink_->failed(installed.error());
+  if (*installed) add(Ticket(), std::move(**installed), std::get<SnapshotInstall>(step).index);
   owes_sync_ = owes_sync_ || !reports_.empty();
-}
-
-void DiskStorage::snapshot(SnapshotTake& step, LogIndex applied) {
-  snapshots_.take(step, state_);
-  reports_.emplace_back(SnapshotTaken{step.id, applied});
-}
-
-void DiskStorage::snapshot(SnapshotRead& step, LogIndex /*applied*/) {
-  auto chunk = snapshots_.read(step);
-  if (!chunk.ok()) return sink_->failed(chunk.error());
-  if (*chunk) reports_.emplace_back(std::move(**chunk));
-}
-
-void DiskStorage::snapshot(SnapshotDrop& step, LogIndex /*applied*/) {
-  snapshots_.drop(step);
-}
-
-void DiskStorage::snapshot(SnapshotStage& step, LogIndex /*applied*/) {
-  ++parts_staged_;
-  if (const Status status = snapshots_.stage(step); !status.ok()) sink_->failed(status.error());
-}
-
-void DiskStorage::snapshot(SnapshotInstall& step, LogIndex /*applied*/) {
-  auto batch = snapshots_.install(step);
-  if (!batch.ok()) return sink_->failed(batch.error());
-  add(Ticket(), std::move(*batch), step.index);
-  reports_.emplace_back(SnapshotInstalled{step.id, step.index});
 }
 
 void DiskStorage::flush() {
@@ -118,17 +94,14 @@ void DiskStorage::end_round() {
   sink_->advanced(std::move(progress));
 }
 
-std::size_t DiskStorage::keep_first(std::size_t count) {
-  const std::size_t lost = pending_.size() - count;
-  while (pending_.size() > count) {
+std::size_t DiskStorage::end_life(std::size_t kept) {
+  const std::size_t lost = pending_.size() - kept;
+  while (pending_.size() > kept) {
     applied_ = pending_.back().applied_before;
     state_.take_back(std::move(pending_.back().undo));
     pending_.pop_back();
   }
-  return lost;
-}
-
-void DiskStorage::end_life() {
+  for (Pending& pending : pending_) pending.ticket = Ticket();  // the next life counts from 1 again
   sink_ = nullptr;
   snapshots_ = host::MapSnapshots(left_out_);
   reports_.clear();
@@ -136,6 +109,7 @@ void DiskStorage::end_life() {
   owes_sync_ = syncing_ = sync_failed_ = false;
   announced_ = true;
   in_round_ = 0;
+  return lost;
 }
 
 std::size_t DiskStorage::kill() {
@@ -143,10 +117,7 @@ std::size_t DiskStorage::kill() {
   if (sync_failed_) return keep_some(lied_);
   // The round under way was one write: all of it arrived at the operating system, or nothing.
   const bool arrived = syncing_ && rng_.chance(1, 2);
-  const std::size_t lost = keep_first(arrived ? std::max(written_, in_round_) : written_);
-  for (Pending& pending : pending_) pending.ticket = Ticket();  // the next life counts from 1 again
-  end_life();
-  return lost;
+  return end_life(arrived ? std::max(written_, in_round_) : written_);
 }
 
 std::size_t DiskStorage::lose_power() {
@@ -160,11 +131,7 @@ std::size_t DiskStorage::lose_power() {
 }
 
 std::size_t DiskStorage::keep_some(std::size_t least) {
-  const std::size_t lost =
-      keep_first(least + static_cast<std::size_t>(rng_.below(pending_.size() - least + 1)));
-  for (Pending& pending : pending_) pending.ticket = Ticket();  // the next life counts from 1 again
-  end_life();
-  return lost;
+  return end_life(least + static_cast<std::size_t>(rng_.below(pending_.size() - least + 1)));
 }
 
 bool DiskStorage::damage() {

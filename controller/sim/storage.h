@@ -87,16 +87,10 @@ class DiskStorage : public host::Storage {
   };
 
   void add(Ticket ticket, Batch batch, std::optional<LogIndex> applied);
-  /// Gives how many went.
-  std::size_t keep_first(std::size_t count);
+  /// The first `kept` of the pending batches stay. Gives how many went.
+  std::size_t end_life(std::size_t kept);
   /// What a power loss or a failed sync leaves: these at least.
   std::size_t keep_some(std::size_t least);
-  void end_life();
-  void snapshot(SnapshotTake& step, LogIndex applied);
-  void snapshot(SnapshotRead& step, LogIndex applied);
-  void snapshot(SnapshotDrop& step, LogIndex applied);
-  void snapshot(SnapshotStage& step, LogIndex applied);
-  void snapshot(SnapshotInstall& step, LogIndex applied);
 
   std::optional<char> left_out_;
   DiskHealth health_;

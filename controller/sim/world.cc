@@ -42,7 +42,7 @@ World::World(const Plan& plan, const Settings& settings, std::uint64_t seed, con
   NodeOutlet& outlet = *this;
   std::vector<Duration> offsets;
   for (std::uint32_t n = 1; n <= plan.nodes; ++n) {
-    const Duration ahead(clocks.between(0, settings.clock_offset_max().ns()));
+    const Duration ahead(clocks.between(0, plan.sim.clock_offset_max.ns()));
     Place place;
     place.node = std::make_unique<Node>(NodeId(n), settings, *machine_, NodeClock(ahead, kWallZero),
                                         Rng(seed).split("node", n), outlet);
@@ -62,7 +62,7 @@ World::~World() = default;
 
 void World::run(RunLoop& loop, Duration length_max) {
   loop_ = &loop;
-  for (std::uint32_t n = 1; n <= plan_.nodes; ++n) start_node(NodeId(n));
+  for (const NodeId id : settings_.nodes()) start_node(id);
   step_loop(Wake{});
   tell_settled();
   const MonotonicTime end = now_ + length_max;
@@ -113,7 +113,7 @@ void World::on(PeerArrival& event) {
   fold(event.message << 16 | std::uint64_t{event.link.from.value()} << 8 | event.link.to.value());
   if (!network_.open(event.link)) {
     if (!network_.keeps(event.link)) return tell_lost(event.link, event.message, "the link is cut");
-    kept_.push_back({event.link, event.life, event.message, std::move(event.payload)});
+    kept_.push_back(std::move(event));
     return;
   }
   Node& to = node(event.link.to);
@@ -142,13 +142,12 @@ void World::on(const NodeWake& event) {
   at.node->wake(now_);
 }
 
-void World::on(CallArrival& event) {
-  Call& call = event.call;
+void World::on(Call& call) {
   fold(call.call.value() << 8 | call.endpoint.value());
   Node& to = node(call.endpoint);
   if (!to.running()) {
     if (const auto at = client_arrival())
-      queue_.push(*at, CallLoss{CallClosed{call.call, /*sent=*/false, "connection refused"}});
+      queue_.push(*at, CallClosed{call.call, /*sent=*/false, "connection refused"});
     return;
   }
   fold(call.body);
@@ -156,28 +155,27 @@ void World::on(CallArrival& event) {
   to.request(now_, call.call.value(), std::move(call.method), std::move(call.target), std::move(call.body));
 }
 
-void World::on(CallAnswer& event) {
-  fold(event.reply.call.value() << 16 | static_cast<std::uint64_t>(event.reply.status));
-  fold(event.reply.body);
-  const auto check = checks_.find(event.reply.call.value());
+void World::on(CallReply& reply) {
+  fold(reply.call.value() << 16 | static_cast<std::uint64_t>(reply.status));
+  fold(reply.body);
+  const auto check = checks_.find(reply.call.value());
   if (check != checks_.end()) {
-    check->second = event.reply.status;
+    check->second = reply.status;
   } else if (loop_ != nullptr) {
-    step_loop(std::move(event.reply));
+    step_loop(std::move(reply));
   }
 }
 
-void World::on(CallLoss& event) {
-  if (loop_ != nullptr) step_loop(std::move(event.closed));
+void World::on(CallClosed& closed) {
+  if (loop_ != nullptr) step_loop(std::move(closed));
 }
 
 void World::on(const LoopWake& /*event*/) {
-  if (loop_ == nullptr) return;
-  if (now_ >= loop_wake_) step_loop(Wake{});
+  if (loop_ != nullptr && now_ >= loop_wake_) step_loop(Wake{});
 }
 
-void World::on(EnvironmentAnswer& event) {
-  if (loop_ != nullptr) step_loop(std::move(event.result));
+void World::on(EnvironmentResult& result) {
+  if (loop_ != nullptr) step_loop(std::move(result));
 }
 
 void World::on(const Observe& event) {
@@ -244,7 +242,7 @@ void World::tell_node_events() {
 }
 
 void World::place_call(Call call) {
-  if (const auto at = client_arrival()) queue_.push(*at, CallArrival{std::move(call)});
+  if (const auto at = client_arrival()) queue_.push(*at, std::move(call));
 }
 
 CounterReadings World::read_counters() const {
@@ -262,9 +260,9 @@ CounterReadings World::read_counters() const {
 }
 
 std::optional<MonotonicTime> World::client_arrival() {
-  const ClientWay& way = settings_.client_way();
-  const MonotonicTime at = now_ + between(way.delay_min, way.delay_max);
-  if (clients_lose_ && way.loss > 0 && rng_.chance(way.loss, 1000)) return std::nullopt;
+  const SimPlan& sim = plan_.sim;
+  const MonotonicTime at = now_ + between(sim.client_delay_min, sim.client_delay_max);
+  if (clients_lose_ && sim.client_loss > 0 && rng_.chance(sim.client_loss, 1000)) return std::nullopt;
   return at;
 }
 
@@ -292,18 +290,19 @@ void World::send(NodeId from, NodeId to, Bytes payload) {
   const MessageFate by_kind = message_faults_ == 0 ? MessageFate::kPasses : fate_by_kind(link, payload);
   if (by_kind == MessageFate::kLost) return tell_lost(link, message, "dropped by the network");
   if (by_kind != MessageFate::kPasses) held_.push_back({link, life, message, payload});
-  if (by_kind != MessageFate::kHeld) transmit(link, life, message, std::move(payload));
+  if (by_kind != MessageFate::kHeld) transmit({link, life, message, std::move(payload)});
 }
 
-void World::transmit(Cut link, std::uint64_t life, std::uint64_t message, Bytes payload) {
-  const Network::Fate fate = network_.send(now_, link, payload.size());
-  if (fate.second) queue_.push(*fate.second, PeerArrival{link, life, message, payload});
+void World::transmit(PeerArrival sent) {
+  const Network::Fate fate = network_.send(now_, sent.link, sent.payload.size());
+  if (fate.second) queue_.push(*fate.second, sent);
   if (fate.first) {
-    queue_.push(*fate.first, PeerArrival{link, life, message, std::move(payload)});
+    queue_.push(*fate.first, std::move(sent));
   } else if (fate.waits) {
-    kept_.push_back({link, life, message, std::move(payload)});
-  } else if (!fate.second) {
-    tell_lost(link, message, network_.open(link) ? "dropped by the network" : "the link is cut");
+    kept_.push_back(std::move(sent));
+  } else {
+    tell_lost(sent.link, sent.message,
+              network_.open(sent.link) ? "dropped by the network" : "the link is cut");
   }
 }
 
@@ -313,8 +312,7 @@ void World::tell_lost(Cut link, std::uint64_t message, std::string_view why) {
 
 void World::answer(NodeId /*node*/, std::uint64_t token, int status, std::string body) {
   if (calls_.erase(token) == 0) return;
-  if (const auto at = client_arrival())
-    queue_.push(*at, CallAnswer{CallReply{CallId(token), status, std::move(body)}});
+  if (const auto at = client_arrival()) queue_.push(*at, CallReply{CallId(token), status, std::move(body)});
 }
 
 void World::disk_busy(NodeId node, Duration length) {
@@ -419,15 +417,11 @@ void World::gone(NodeId node) {
 }
 
 void World::lose_calls(NodeId node) {
-  for (auto it = calls_.begin(); it != calls_.end();) {
-    if (it->second != node) {
-      ++it;
-      continue;
-    }
-    if (const auto at = client_arrival())
-      queue_.push(*at, CallLoss{CallClosed{CallId(it->first), /*sent=*/true, "connection reset"}});
-    it = calls_.erase(it);
+  for (const auto& [token, taken_by] : calls_) {
+    if (const auto at = taken_by == node ? client_arrival() : std::nullopt)
+      queue_.push(*at, CallClosed{CallId(token), /*sent=*/true, "connection reset"});
   }
+  std::erase_if(calls_, [&](const auto& call) { return call.second == node; });
 }
 
 void World::start_node(NodeId node) {
@@ -449,10 +443,10 @@ void World::stop_node(NodeId node, bool power) {
   marks_.crashed(node, power ? lost : 0);
   if (power) {
     // The connections' ends are gone with the machine, and so is what they would have sent again.
-    for (const Kept& kept : kept_) {
+    for (const PeerArrival& kept : kept_) {
       if (kept.link.from == node) tell_lost(kept.link, kept.message, "the sender lost power");
     }
-    std::erase_if(kept_, [&](const Kept& kept) { return kept.link.from == node; });
+    std::erase_if(kept_, [&](const PeerArrival& kept) { return kept.link.from == node; });
     if (const std::size_t broken = here.storage().promises_broken(); broken > 0)
       go_beyond(
           fmt::format("{} lost power, and with it {} writes that its disk had reported as durable. No "

@@ -117,6 +117,7 @@ class World : private NodeOutlet {
   [[nodiscard]] NodeCounts counts() const { return counts_between(at_load_start_, at_load_end_); }
 
  private:
+  /// A message that arrives, or waits for its link to come back.
   struct PeerArrival {
     Cut link;
     std::uint64_t life = 0;  ///< of the receiver when it was sent: a restart drops the connection
@@ -130,19 +131,7 @@ class World : private NodeOutlet {
   struct NodeWake {
     NodeId node;
   };
-  struct CallArrival {
-    Call call;
-  };
-  struct CallAnswer {
-    CallReply reply;
-  };
-  struct CallLoss {
-    CallClosed closed;
-  };
   struct LoopWake {};
-  struct EnvironmentAnswer {
-    EnvironmentResult result;
-  };
   struct Observe {
     NodeId node;
   };
@@ -151,8 +140,9 @@ class World : private NodeOutlet {
     FaultId fault;
   };
   struct AskForMembers {};
-  using Happening = std::variant<PeerArrival, DiskRound, NodeWake, CallArrival, CallAnswer, CallLoss,
-                                 LoopWake, EnvironmentAnswer, Observe, AskCluster, AskForMembers>;
+  /// The trace hash depends on their order.
+  using Happening = std::variant<PeerArrival, DiskRound, NodeWake, Call, CallReply, CallClosed, LoopWake,
+                                 EnvironmentResult, Observe, AskCluster, AskForMembers>;
 
   struct Place {
     std::unique_ptr<Node> node;
@@ -173,13 +163,6 @@ class World : private NodeOutlet {
     EnvironmentResult result;
     MonotonicTime deadline;
   };
-  /// A message that waits for its link to come back.
-  struct Kept {
-    Cut link;
-    std::uint64_t life = 0;
-    std::uint64_t message = 0;
-    Bytes payload;
-  };
 
   enum class MessageFate : std::uint8_t { kPasses, kLost, kHeld, kRepeated };
 
@@ -193,11 +176,11 @@ class World : private NodeOutlet {
   void on(PeerArrival& event);
   void on(const DiskRound& event);
   void on(const NodeWake& event);
-  void on(CallArrival& event);
-  void on(CallAnswer& event);
-  void on(CallLoss& event);
+  void on(Call& call);
+  void on(CallReply& reply);
+  void on(CallClosed& closed);
   void on(const LoopWake& event);
-  void on(EnvironmentAnswer& event);
+  void on(EnvironmentResult& result);
   void on(const Observe& event);
   void on(const AskCluster& event);
   void on(const AskForMembers& event);
@@ -217,7 +200,7 @@ class World : private NodeOutlet {
 
   // --- What nodes do
   void send(NodeId from, NodeId to, Bytes payload) override;
-  void transmit(Cut link, std::uint64_t life, std::uint64_t message, Bytes payload);
+  void transmit(PeerArrival sent);
   void answer(NodeId node, std::uint64_t token, int status, std::string body) override;
   void disk_busy(NodeId node, Duration length) override;
   void wake_at(NodeId node, MonotonicTime at) override;
@@ -243,7 +226,6 @@ class World : private NodeOutlet {
   [[nodiscard]] bool in_force(const FaultSpec& spec) const;
   void heal_everything();
   void uncut(Cut link);
-  void unclog(Cut link);
   /// What waited for the link goes on its way.
   void release(Cut link);
   /// What the faults for messages of some kinds do to this one.
@@ -269,6 +251,7 @@ class World : private NodeOutlet {
 
   // --- Liveness (liveness.cc)
   [[nodiscard]] bool has_only_tolerated_crashes() const;
+  [[nodiscard]] std::vector<NodeId> honest_nodes() const;
   void watch_outage(const Op& op);
   void pass(Duration length);
   [[nodiscard]] bool everybody_votes();
@@ -296,8 +279,8 @@ class World : private NodeOutlet {
   Network network_;
   EventQueue<Happening> queue_;
   std::vector<Place> places_;
-  std::deque<Kept> kept_;
-  std::vector<Kept> held_;            ///< by a fault for their kind
+  std::deque<PeerArrival> kept_;
+  std::vector<PeerArrival> held_;     ///< by a fault for their kind
   std::uint32_t message_faults_ = 0;  ///< how many such faults are active
   std::map<FaultId, FaultSpec> faults_;
   std::map<FaultId, Waiting> waiting_;

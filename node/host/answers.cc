@@ -43,15 +43,12 @@ std::string endpoint_of(const NodeOptions& options, NodeId node) {
 }
 
 HttpFault control_fault(const NodeOptions& options, const Error& error, const ProtocolStatus& status) {
-  if (error.code == ErrorCode::kInvalidArgument) return make_fault(ApiError::kBadRequest, error.message);
-  if (error.code == ErrorCode::kUnsupported) return make_fault(ApiError::kUnsupported, error.message);
-  if (error.code != ErrorCode::kUnavailable) return make_fault(ApiError::kInternal, error.message);
-  if (status.role == "leader") return make_fault(ApiError::kMembershipBusy, error.message);
-  HttpFault fault =
-      make_fault(status.leader == kNoNode ? ApiError::kNoLeader : ApiError::kNotLeader, error.message);
-  fault.leader = status.leader;
-  fault.endpoint = endpoint_of(options, status.leader);
-  return fault;
+  if (error.code == ErrorCode::kInvalidArgument) return {ApiError::kBadRequest, error.message};
+  if (error.code == ErrorCode::kUnsupported) return {ApiError::kUnsupported, error.message};
+  if (error.code != ErrorCode::kUnavailable) return {ApiError::kInternal, error.message};
+  if (status.role == "leader") return {ApiError::kMembershipBusy, error.message};
+  return {status.leader == kNoNode ? ApiError::kNoLeader : ApiError::kNotLeader, error.message, status.leader,
+          endpoint_of(options, status.leader)};
 }
 
 std::string print_status(const NodeOptions& options, const Gauges& gauges, std::int64_t pid) {

@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 #include <string>
 
 namespace ordeal::host {
@@ -46,8 +45,21 @@ std::string path_of(beast::string_view target) {
   return rest.starts_with('/') ? rest : '/' + rest;
 }
 
+HttpFault fault_of(const beast::error_code& error, std::string_view objection, const HttpLimits& limits) {
+  if (!objection.empty()) return {ApiError::kBadRequest, std::string(objection)};
+  if (error == http::error::header_limit)
+    return {
+        ApiError::kHeaderTooLarge,
+        fmt::format("the request header or a chunk header is longer than {} bytes", limits.header_bytes_max)};
+  if (error == http::error::body_limit)
+    return {ApiError::kTooLarge, fmt::format("the body is longer than {} bytes", limits.body_bytes_max)};
+  return {ApiError::kBadRequest, "expected HTTP/1.1 without TLS: " + error.message()};
+}
+
+}  // namespace
+
 /// What Beast finds, put where the routes look for it.
-class Collector final : public http::basic_parser<true> {
+class HttpParser::Collector final : public http::basic_parser<true> {
  public:
   explicit Collector(HttpRequest& request) : request_(request) { eager(true); }
 
@@ -118,109 +130,60 @@ class Collector final : public http::basic_parser<true> {
   std::string_view objection_;
 };
 
-HttpFault fault_of(const beast::error_code& error, std::string_view objection, const HttpLimits& limits) {
-  HttpFault fault;
-  if (!objection.empty()) {
-    fault.error = ApiError::kBadRequest;
-    fault.message = objection;
-  } else if (error == http::error::header_limit) {
-    fault.error = ApiError::kHeaderTooLarge;
-    fault.message =
-        fmt::format("the request header or a chunk header is longer than {} bytes", limits.header_bytes_max);
-  } else if (error == http::error::body_limit) {
-    fault.error = ApiError::kTooLarge;
-    fault.message = fmt::format("the body is longer than {} bytes", limits.body_bytes_max);
-  } else {
-    fault.error = ApiError::kBadRequest;
-    fault.message = "expected HTTP/1.1 without TLS: " + error.message();
-  }
-  return fault;
+HttpParser::HttpParser(HttpLimits limits) : limits_(limits), parser_(std::make_unique<Collector>(request_)) {
+  reset();
 }
 
-}  // namespace
-
-class HttpParser::Impl {
- public:
-  explicit Impl(HttpLimits limits) : limits_(limits) { reset(); }
-
-  void reset() {
-    request_.body.clear();
-    begun_ = false;
-    empty_lines_ = 0;
-    parser_.emplace(request_);
-    parser_->header_limit(limits_.header_bytes_max);
-    parser_->body_limit(limits_.body_bytes_max);
-  }
-
-  State feed(std::string_view input, std::size_t& used) {
-    used = 0;
-    if (!begun_) {
-      // RFC 9112 2.2: older clients send an empty line behind a body.
-      for (; empty_lines_ < kEmptyLinesMax && input.substr(used).starts_with("\r\n"); ++empty_lines_)
-        used += 2;
-      if (input.substr(used).empty() || input.substr(used) == "\r") return State::kNeedMore;
-      begun_ = true;
-    }
-    while (!parser_->is_done()) {
-      beast::error_code error;
-      const std::string_view rest = input.substr(used);
-      used += parser_->put(asio::buffer(rest.data(), rest.size()), error);
-      if (error == http::error::need_more) {
-        // What is left is part of a header, of a chunk's header or of the trailer. Beast limits only the
-        // first:
-        // 1. a chunk's size is sent; 2. after it a ';' and bytes without end, all of which were kept.
-        if (input.size() - used <= limits_.header_bytes_max) break;
-        error = http::error::header_limit;
-      }
-      if (error) {
-        fault_ = fault_of(error, parser_->objection(), limits_);
-        return State::kFault;
-      }
-      if (used == input.size()) break;
-    }
-    if (parser_->is_done()) return State::kDone;
-    if (!parser_->is_header_done() || !parser_->waits_for_continue()) return State::kNeedMore;
-    parser_->said_continue();
-    return State::kNeedContinue;
-  }
-
-  HttpLimits limits_;
-  HttpRequest request_;
-  std::optional<Collector> parser_;
-  bool begun_ = false;
-  int empty_lines_ = 0;  ///< before the request
-  HttpFault fault_;
-};
-
-HttpParser::HttpParser(HttpLimits limits) : impl_(std::make_unique<Impl>(limits)) {}
 HttpParser::~HttpParser() = default;
 
-HttpParser::State HttpParser::feed(std::string_view input, std::size_t& used) {
-  return impl_->feed(input, used);
-}
-
 void HttpParser::reset() {
-  impl_->reset();
+  request_.body.clear();
+  begun_ = false;
+  empty_lines_ = 0;
+  // Beast's parser takes one request. The next is made in its place, which needs no allocation.
+  std::destroy_at(parser_.get());
+  std::construct_at(parser_.get(), request_);
+  parser_->header_limit(limits_.header_bytes_max);
+  parser_->body_limit(limits_.body_bytes_max);
 }
 
-bool HttpParser::begun() const {
-  return impl_->begun_;
+HttpParser::State HttpParser::feed(std::string_view input, std::size_t& used) {
+  used = 0;
+  if (!begun_) {
+    // RFC 9112 2.2: older clients send an empty line behind a body.
+    for (; empty_lines_ < kEmptyLinesMax && input.substr(used).starts_with("\r\n"); ++empty_lines_) used += 2;
+    if (input.substr(used).empty() || input.substr(used) == "\r") return State::kNeedMore;
+    begun_ = true;
+  }
+  while (!parser_->is_done()) {
+    beast::error_code error;
+    const std::string_view rest = input.substr(used);
+    used += parser_->put(asio::buffer(rest.data(), rest.size()), error);
+    if (error == http::error::need_more) {
+      // What is left is part of a header, of a chunk's header or of the trailer. Beast limits only the
+      // first:
+      // 1. a chunk's size is sent; 2. after it a ';' and bytes without end, all of which were kept.
+      if (input.size() - used <= limits_.header_bytes_max) break;
+      error = http::error::header_limit;
+    }
+    if (error) {
+      fault_ = fault_of(error, parser_->objection(), limits_);
+      return State::kFault;
+    }
+    if (used == input.size()) break;
+  }
+  if (parser_->is_done()) return State::kDone;
+  if (!parser_->is_header_done() || !parser_->waits_for_continue()) return State::kNeedMore;
+  parser_->said_continue();
+  return State::kNeedContinue;
 }
 
 bool HttpParser::head() const {
-  return impl_->parser_->head();
+  return parser_->head();
 }
 
 bool HttpParser::keep_alive() const {
-  return impl_->parser_->keep_alive();
-}
-
-HttpRequest& HttpParser::request() {
-  return impl_->request_;
-}
-
-const HttpFault& HttpParser::fault() const {
-  return impl_->fault_;
+  return parser_->keep_alive();
 }
 
 }  // namespace ordeal::host

@@ -36,16 +36,22 @@ class HttpParser {
   void reset();
 
   /// Some of a request was taken; empty lines before it do not count.
-  [[nodiscard]] bool begun() const;
+  [[nodiscard]] bool begun() const { return begun_; }
   /// The request is a HEAD: it is routed as GET, and its answer goes without the body.
   [[nodiscard]] bool head() const;
   [[nodiscard]] bool keep_alive() const;
-  [[nodiscard]] HttpRequest& request();
-  [[nodiscard]] const HttpFault& fault() const;
+  [[nodiscard]] HttpRequest& request() { return request_; }
+  [[nodiscard]] const HttpFault& fault() const { return fault_; }
 
  private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
+  class Collector;
+
+  HttpLimits limits_;
+  HttpRequest request_;
+  std::unique_ptr<Collector> parser_;
+  bool begun_ = false;
+  int empty_lines_ = 0;  ///< before the request
+  HttpFault fault_;
 };
 
 }  // namespace ordeal::host

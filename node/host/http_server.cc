@@ -7,6 +7,7 @@
 #include <boost/asio.hpp>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <vector>
 
@@ -58,6 +59,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   /// Number of the request that is at work; 0 when none is.
   [[nodiscard]] std::uint32_t at_work() const { return phase_ == Phase::kWorking ? number_ : 0; }
+  [[nodiscard]] bool receiving() const { return phase_ == Phase::kReceiving; }
   [[nodiscard]] bool busy() const { return phase_ == Phase::kWorking || phase_ == Phase::kSending; }
   [[nodiscard]] MonotonicTime since() const { return since_; }
   [[nodiscard]] Route route() const { return route_; }
@@ -77,23 +79,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
                       });
   }
 
-  /// What has lasted too long.
-  enum class Overdue { kNothing, kClose, kReceiving, kWorking };
-  [[nodiscard]] Overdue overdue(MonotonicTime now) const {
-    const Duration length = now - since_;
-    switch (phase_) {
-      case Phase::kIdle:
-        return length > options_.idle_max ? Overdue::kClose : Overdue::kNothing;
-      case Phase::kReceiving:
-        return length > options_.receive_max ? Overdue::kReceiving : Overdue::kNothing;
-      case Phase::kWorking:
-        return length > options_.request_timeout ? Overdue::kWorking : Overdue::kNothing;
-      case Phase::kSending:
-        return length > options_.send_max ? Overdue::kClose : Overdue::kNothing;
-      case Phase::kDraining:
-        return length > kDrainMax ? Overdue::kClose : Overdue::kNothing;
-    }
-    return Overdue::kNothing;
+  /// Whether its phase has lasted too long.
+  [[nodiscard]] bool is_overdue(MonotonicTime now) const {
+    // By Phase.
+    const std::array limits = {options_.idle_max, options_.receive_max, options_.request_timeout,
+                               options_.send_max, kDrainMax};
+    return now - since_ > limits.at(static_cast<std::size_t>(phase_));
   }
 
   void fault(const HttpFault& fault) {
@@ -284,10 +275,7 @@ class BeastServer : public HttpServer, public Owner {
     ++refused_;
     connection->refuse(
         {ApiError::kOverloaded,
-         fmt::format("refusing new connections, because {} are already open", options_.connections_max),
-         {},
-         {},
-         {}});
+         fmt::format("refusing new connections, because {} are already open", options_.connections_max)});
   }
 
   std::shared_ptr<Connection> add(Socket socket) {
@@ -340,20 +328,12 @@ class BeastServer : public HttpServer, public Owner {
   }
 
   void check(Connection& connection, std::size_t slot, MonotonicTime now) {
-    switch (connection.overdue(now)) {
-      case Connection::Overdue::kNothing:
-        return;
-      case Connection::Overdue::kClose:
-        return connection.close();
-      case Connection::Overdue::kReceiving:
-        return connection.fault(
-            {ApiError::kRequestTimeout, "the request did not arrive in time", {}, {}, {}});
-      case Connection::Overdue::kWorking: {
-        const ClientToken token = static_cast<ClientToken>(slot) << 32 | connection.at_work();
-        return answer(token,
-                      HttpFault{ApiError::kTimeout, "no result in time; it may still come", {}, {}, {}});
-      }
-    }
+    if (!connection.is_overdue(now)) return;
+    if (connection.receiving())
+      return connection.fault({ApiError::kRequestTimeout, "the request did not arrive in time"});
+    if (connection.at_work() == 0) return connection.close();
+    answer(static_cast<ClientToken>(slot) << 32 | connection.at_work(),
+           HttpFault{ApiError::kTimeout, "no result in time; it may still come"});
   }
 
   HttpServerOptions options_;

@@ -11,9 +11,7 @@
 namespace ordeal::host {
 namespace {
 
-using prometheus::BuildCounter;
-using prometheus::BuildGauge;
-using prometheus::BuildHistogram;
+using Labels = std::map<std::string, std::string>;
 
 constexpr std::array<std::string_view, 3> kOutcomes = {"ok", "definite", "indefinite"};
 
@@ -22,113 +20,88 @@ const prometheus::Histogram::BucketBoundaries kSeconds = {0.0001, 0.00025, 0.000
 
 }  // namespace
 
+/// Asking for a name again gives the same family.
 class Metrics::Impl {
  public:
-  explicit Impl(const std::vector<std::string>& plants) {
+  explicit Impl(std::vector<std::string> active) : plants(std::move(active)) {
+    auto& answered = counters("ordeal_requests_total", "Requests answered");
+    auto& timed = histograms("ordeal_request_seconds",
+                             "Time from the last byte of a request to the first byte of its response");
     for (std::size_t route = 0; route < kRouteCount; ++route) {
       const std::string name(to_text(static_cast<Route>(route)));
-      for (std::size_t outcome = 0; outcome < kOutcomes.size(); ++outcome) {
-        requests_[route][outcome] =
-            &request_family_.Add({{"route", name}, {"outcome", std::string(kOutcomes[outcome])}});
-      }
-      lengths_[route] = &length_family_.Add({{"route", name}}, kSeconds);
+      for (std::size_t outcome = 0; outcome < kOutcomes.size(); ++outcome)
+        requests[route][outcome] =
+            &answered.Add({{"route", name}, {"outcome", std::string(kOutcomes[outcome])}});
+      lengths[route] = &timed.Add({{"route", name}}, kSeconds);
     }
-    auto& active = BuildGauge()
-                       .Name("ordeal_plant_active")
-                       .Help("1 if a planted bug is enabled, which makes this node incorrect on purpose")
-                       .Register(registry_);
-    for (const std::string& plant : plants) active.Add({{"plant", plant}}).Set(1);
+    syncs = &histograms("ordeal_storage_sync_seconds", "Synced writes to the log file").Add({}, kSeconds);
+    written = &counters("ordeal_storage_bytes_total", "Bytes written to the store").Add({});
+  }
+
+  void set_gauge(const std::string& name, const std::string& help, std::uint64_t value,
+                 const Labels& labels = {}) {
+    prometheus::BuildGauge().Name(name).Help(help).Register(registry).Add(labels).Set(
+        static_cast<double>(value));
+  }
+
+  void set_counter(const std::string& name, const std::string& help, std::uint64_t value,
+                   const Labels& labels) {
+    prometheus::Counter& counter = counters(name, help).Add(labels);
+    counter.Increment(static_cast<double>(value) - counter.Value());
+  }
+
+  void set_peer(const std::string& peer, const PeerStats& stats) {
+    const Labels out = {{"peer", peer}, {"direction", "out"}};
+    const std::string bytes_help = "Bytes received from and sent to peers";
+    set_counter("ordeal_peer_bytes_total", bytes_help, stats.bytes_out, out);
+    set_counter("ordeal_peer_bytes_total", bytes_help, stats.bytes_in, {{"peer", peer}, {"direction", "in"}});
+    set_counter("ordeal_peer_dropped_total",
+                "Messages dropped because there was no connection or the queue was full", stats.dropped,
+                {{"peer", peer}});
+    set_counter("ordeal_peer_messages_total", "Messages addressed to a peer, including dropped ones",
+                stats.messages, out);
+    set_counter("ordeal_peer_payload_bytes_total",
+                "Bytes of the messages addressed to a peer, without framing", stats.payload_bytes, out);
+    set_gauge("ordeal_peer_connected", "1 while this node is connected to the peer", stats.connected ? 1 : 0,
+              {{"peer", peer}});
   }
 
   void set(const Gauges& gauges) {
-    term_.Set(static_cast<double>(gauges.protocol.term.value()));
-    commit_.Set(static_cast<double>(gauges.protocol.commit.value()));
-    applied_.Set(static_cast<double>(gauges.protocol.applied.value()));
-    last_.Set(static_cast<double>(gauges.protocol.last_index.value()));
-    first_.Set(static_cast<double>(gauges.protocol.first_index.value()));
-    leader_.Set(gauges.protocol.leader.value());
+    const ProtocolStatus& core = gauges.protocol;
+    set_gauge("ordeal_term", "Current term", core.term.value());
+    set_gauge("ordeal_commit_index", "Index of the last entry known to be committed", core.commit.value());
+    set_gauge("ordeal_applied_index", "Index of the last applied entry", core.applied.value());
+    set_gauge("ordeal_log_first_index", "Index of the oldest entry in the log", core.first_index.value());
+    set_gauge("ordeal_log_last_index", "Index of the newest entry in the log", core.last_index.value());
+    set_gauge("ordeal_leader", "Node number of the leader, or 0 if none is known", core.leader.value());
+    set_gauge("ordeal_connections", "Open client connections", gauges.connections);
+    set_gauge("ordeal_disk_full", "1 while writes are refused because the disk is full",
+              gauges.disk_full ? 1 : 0);
+    set_gauge("ordeal_incarnation", "Number of times that this node has started", gauges.incarnation);
     for (const std::string role : {"leader", "follower", "candidate", "pre-candidate", "learner"})
-      role_family_.Add({{"role", role}}).Set(gauges.protocol.role == role ? 1 : 0);
-    connections_.Set(static_cast<double>(gauges.connections));
-    disk_full_.Set(gauges.disk_full ? 1 : 0);
-    incarnation_.Set(static_cast<double>(gauges.incarnation));
-    for (const auto& [node, stats] : gauges.peers) {
-      const std::string peer = node_name(node);
-      set_counter(bytes_family_.Add({{"peer", peer}, {"direction", "out"}}), stats.bytes_out);
-      set_counter(bytes_family_.Add({{"peer", peer}, {"direction", "in"}}), stats.bytes_in);
-      set_counter(dropped_family_.Add({{"peer", peer}}), stats.dropped);
-      set_counter(messages_family_.Add({{"peer", peer}, {"direction", "out"}}), stats.messages);
-      set_counter(payload_family_.Add({{"peer", peer}, {"direction", "out"}}), stats.payload_bytes);
-      connected_family_.Add({{"peer", peer}}).Set(stats.connected ? 1 : 0);
-    }
+      set_gauge("ordeal_role", "1 for the node's current role", core.role == role ? 1 : 0, {{"role", role}});
+    for (const auto& [node, stats] : gauges.peers) set_peer(node_name(node), stats);
+    for (const std::string& plant : plants)
+      set_gauge("ordeal_plant_active",
+                "1 if a planted bug is enabled, which makes this node incorrect on purpose", 1,
+                {{"plant", plant}});
   }
 
-  prometheus::Registry registry_;
-  prometheus::Family<prometheus::Counter>& request_family_ =
-      BuildCounter().Name("ordeal_requests_total").Help("Requests answered").Register(registry_);
-  prometheus::Family<prometheus::Histogram>& length_family_ =
-      BuildHistogram()
-          .Name("ordeal_request_seconds")
-          .Help("Time from the last byte of a request to the first byte of its response")
-          .Register(registry_);
-  std::array<std::array<prometheus::Counter*, 3>, kRouteCount> requests_{};
-  std::array<prometheus::Histogram*, kRouteCount> lengths_{};
-
-  prometheus::Histogram& syncs_ = BuildHistogram()
-                                      .Name("ordeal_storage_sync_seconds")
-                                      .Help("Synced writes to the log file")
-                                      .Register(registry_)
-                                      .Add({}, kSeconds);
-  prometheus::Counter& written_ = BuildCounter()
-                                      .Name("ordeal_storage_bytes_total")
-                                      .Help("Bytes written to the store")
-                                      .Register(registry_)
-                                      .Add({});
+  const std::vector<std::string> plants;
+  prometheus::Registry registry;
+  std::array<std::array<prometheus::Counter*, kOutcomes.size()>, kRouteCount> requests{};
+  std::array<prometheus::Histogram*, kRouteCount> lengths{};
+  prometheus::Histogram* syncs = nullptr;
+  prometheus::Counter* written = nullptr;
 
  private:
-  static void set_counter(prometheus::Counter& counter, std::uint64_t value) {
-    counter.Increment(static_cast<double>(value) - counter.Value());
-  }
-  prometheus::Gauge& gauge(const std::string& name, const std::string& help) {
-    return BuildGauge().Name(name).Help(help).Register(registry_).Add({});
+  prometheus::Family<prometheus::Counter>& counters(const std::string& name, const std::string& help) {
+    return prometheus::BuildCounter().Name(name).Help(help).Register(registry);
   }
 
-  prometheus::Gauge& term_ = gauge("ordeal_term", "Current term");
-  prometheus::Gauge& commit_ = gauge("ordeal_commit_index", "Index of the last entry known to be committed");
-  prometheus::Gauge& applied_ = gauge("ordeal_applied_index", "Index of the last applied entry");
-  prometheus::Gauge& first_ = gauge("ordeal_log_first_index", "Index of the oldest entry in the log");
-  prometheus::Gauge& last_ = gauge("ordeal_log_last_index", "Index of the newest entry in the log");
-  prometheus::Gauge& leader_ = gauge("ordeal_leader", "Node number of the leader, or 0 if none is known");
-  prometheus::Gauge& connections_ = gauge("ordeal_connections", "Open client connections");
-  prometheus::Gauge& disk_full_ =
-      gauge("ordeal_disk_full", "1 while writes are refused because the disk is full");
-  prometheus::Gauge& incarnation_ = gauge("ordeal_incarnation", "Number of times that this node has started");
-  prometheus::Family<prometheus::Gauge>& role_family_ =
-      BuildGauge().Name("ordeal_role").Help("1 for the node's current role").Register(registry_);
-  prometheus::Family<prometheus::Counter>& bytes_family_ = BuildCounter()
-                                                               .Name("ordeal_peer_bytes_total")
-                                                               .Help("Bytes received from and sent to peers")
-                                                               .Register(registry_);
-  prometheus::Family<prometheus::Counter>& dropped_family_ =
-      BuildCounter()
-          .Name("ordeal_peer_dropped_total")
-          .Help("Messages dropped because there was no connection or the queue was full")
-          .Register(registry_);
-  prometheus::Family<prometheus::Counter>& messages_family_ =
-      BuildCounter()
-          .Name("ordeal_peer_messages_total")
-          .Help("Messages addressed to a peer, including dropped ones")
-          .Register(registry_);
-  prometheus::Family<prometheus::Counter>& payload_family_ =
-      BuildCounter()
-          .Name("ordeal_peer_payload_bytes_total")
-          .Help("Bytes of the messages addressed to a peer, without framing")
-          .Register(registry_);
-  prometheus::Family<prometheus::Gauge>& connected_family_ =
-      BuildGauge()
-          .Name("ordeal_peer_connected")
-          .Help("1 while this node is connected to the peer")
-          .Register(registry_);
+  prometheus::Family<prometheus::Histogram>& histograms(const std::string& name, const std::string& help) {
+    return prometheus::BuildHistogram().Name(name).Help(help).Register(registry);
+  }
 };
 
 Metrics::Metrics(const std::vector<std::string>& plants) : impl_(std::make_unique<Impl>(plants)) {}
@@ -136,18 +109,18 @@ Metrics::~Metrics() = default;
 
 void Metrics::request(Route route, RequestOutcome outcome, Duration length) {
   const auto index = static_cast<std::size_t>(route);
-  impl_->requests_[index][static_cast<std::size_t>(outcome)]->Increment();
-  impl_->lengths_[index]->Observe(length.seconds());
+  impl_->requests[index][static_cast<std::size_t>(outcome)]->Increment();
+  impl_->lengths[index]->Observe(length.seconds());
 }
 
 void Metrics::storage_write(Duration sync, std::uint64_t bytes) {
-  if (sync > Duration(0)) impl_->syncs_.Observe(sync.seconds());
-  impl_->written_.Increment(static_cast<double>(bytes));
+  if (sync > Duration(0)) impl_->syncs->Observe(sync.seconds());
+  impl_->written->Increment(static_cast<double>(bytes));
 }
 
 std::string Metrics::print(const Gauges& gauges) {
   impl_->set(gauges);
-  return prometheus::TextSerializer().Serialize(impl_->registry_.Collect());
+  return prometheus::TextSerializer().Serialize(impl_->registry.Collect());
 }
 
 }  // namespace ordeal::host

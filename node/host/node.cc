@@ -171,7 +171,7 @@ class Node : private HttpHandler, private CoreOutlet {
   void handle(ClientToken token, Call call) override {
     if (auto* command = std::get_if<KvCall>(&call.what)) return handle_command(token, *command);
     if (std::holds_alternative<HealthCall>(call.what)) return http_->answer(token, health());
-    if (stopping_) return http_->answer(token, make_fault(ApiError::kStopping, "the node is stopping"));
+    if (stopping_) return http_->answer(token, HttpFault{ApiError::kStopping, "the node is stopping"});
     if (std::holds_alternative<StatusCall>(call.what)) return ask_status(token, /*metrics=*/false);
     if (std::holds_alternative<MetricsCall>(call.what)) return ask_status(token, /*metrics=*/true);
     if (const auto* leadership = std::get_if<LeadershipCall>(&call.what)) {
@@ -183,18 +183,19 @@ class Node : private HttpHandler, private CoreOutlet {
   }
 
   void handle_command(ClientToken token, KvCall& call) {
-    if (stopping_) return http_->answer(token, make_fault(ApiError::kStopping, "the node is stopping"));
+    if (stopping_) return http_->answer(token, HttpFault{ApiError::kStopping, "the node is stopping"});
     if (!call.read_only && storage_->disk_full()) return refuse_full_disk(token, options_.id);
-    if (!call.read_only && options_.on_follower == OnFollower::kForward && peers_->any_disk_full())
+    const auto is_full = [](const auto& peer) { return peer.second.disk_full; };
+    if (!call.read_only && options_.on_follower == OnFollower::kForward &&
+        std::ranges::any_of(peers_->stats(), is_full))
       return submit_unless_leader_is_full(token, std::move(call.command));
     submissions_.push_back({token, std::move(call.command), call.read_only});
     submit_soon();
   }
 
   void refuse_full_disk(ClientToken token, NodeId node) {
-    http_->answer(token,
-                  make_fault(ApiError::kDiskFull,
-                             fmt::format("the disk of {} is full; free space there", node_name(node))));
+    http_->answer(token, HttpFault{ApiError::kDiskFull,
+                                   fmt::format("the disk of {} is full; free space there", node_name(node))});
   }
 
   /// A leader refuses the writes of its own clients while its disk is full, and so does who would forward one
@@ -202,7 +203,8 @@ class Node : private HttpHandler, private CoreOutlet {
   void submit_unless_leader_is_full(ClientToken token, Bytes command) {
     core_thread_.control([this, token, command = std::move(command)](const Core& core, Now) {
       asio::post(io_, [this, token, command, leader = core.status().leader] {
-        if (peers_->disk_full(leader)) return refuse_full_disk(token, leader);
+        const auto peer = peers_->stats().find(leader);
+        if (peer != peers_->stats().end() && peer->second.disk_full) return refuse_full_disk(token, leader);
         submissions_.push_back({token, command, /*read_only=*/false});
         submit_soon();
       });
@@ -276,9 +278,8 @@ class Node : private HttpHandler, private CoreOutlet {
     for (const auto* nodes : {&members.voters, &members.learners}) {
       for (const NodeId node : *nodes) {
         if (options_.peers.contains(node)) continue;
-        return http_->answer(
-            token,
-            make_fault(ApiError::kBadRequest, fmt::format("{} has no --peer at this node", node_name(node))));
+        return http_->answer(token, HttpFault{ApiError::kBadRequest,
+                                              fmt::format("{} has no --peer at this node", node_name(node))});
       }
     }
     ask_change(token, [members](Core& core, Now now) {

@@ -18,8 +18,8 @@
 namespace ordeal::host {
 namespace {
 
-template <class T>
-Status set(Result<T> parsed, T& target) {
+template <class T, class Target>
+Status set(Result<T> parsed, Target& target) {
   if (!parsed.ok()) return parsed.error();
   target = std::move(*parsed);
   return {};
@@ -32,15 +32,12 @@ Result<NodeId> parse_node(const std::string& text) {
   return node;
 }
 
-template <class Enum, std::size_t Size>
-Result<Enum> parse_word(const std::string& text,
-                        const std::array<std::pair<std::string_view, Enum>, Size>& words) {
-  std::string allowed;
-  for (const auto& [word, value] : words) {
-    if (text == word) return value;
-    allowed += allowed.empty() ? std::string(word) : fmt::format(", {}", word);
-  }
-  return invalid_argument(fmt::format("'{}' is not one of {}", text, allowed));
+/// Its place among the words, as a `Choice`.
+template <class Choice>
+Result<Choice> parse_word(const std::string& text, std::initializer_list<std::string_view> words) {
+  const auto* word = std::ranges::find(words, text);
+  if (word != words.end()) return static_cast<Choice>(word - words.begin());
+  return invalid_argument(fmt::format("'{}' is not one of {}", text, fmt::join(words, ", ")));
 }
 
 Status set_path(const std::string& text, std::string& target) {
@@ -59,10 +56,7 @@ Status add_peer(const std::string& text, NodeOptions& options) {
 }
 
 Status add_voter(const std::string& text, NodeOptions& options) {
-  auto node = parse_node(text);
-  if (!node.ok()) return node.error();
-  options.voters.push_back(*node);
-  return {};
+  return set(parse_node(text), options.voters.emplace_back());
 }
 
 Status add_plant(const std::string& text, NodeOptions& options) {
@@ -70,17 +64,9 @@ Status add_plant(const std::string& text, NodeOptions& options) {
   return {};
 }
 
-Status set_seed(const std::string& text, NodeOptions& options) {
-  const auto seed = parse_count(text);
-  if (!seed.ok()) return seed.error();
-  options.seed = *seed;
-  return {};
-}
-
 Status set_log_level(const std::string& text, NodeOptions& options) {
-  constexpr std::array<std::pair<std::string_view, bool>, 6> kLevels = {
-      {{"trace", true}, {"debug", true}, {"info", true}, {"warn", true}, {"error", true}, {"off", true}}};
-  if (const auto known = parse_word(text, kLevels); !known.ok()) return known.error();
+  const auto known = parse_word<int>(text, {"trace", "debug", "info", "warn", "error", "off"});
+  if (!known.ok()) return known.error();
   options.log_level = text;
   return {};
 }
@@ -92,11 +78,6 @@ struct Setting {
   bool repeatable = false;
   std::function<Status(const std::string& text, NodeOptions& options)> apply;
 };
-
-constexpr std::array<std::pair<std::string_view, OnFollower>, 2> kOnFollower = {
-    {{"forward", OnFollower::kForward}, {"redirect", OnFollower::kRedirect}}};
-constexpr std::array<std::pair<std::string_view, StorageKind>, 2> kStorageKinds = {
-    {{"rocksdb", StorageKind::kRocksdb}, {"memory", StorageKind::kMemory}}};
 
 /// Of the process, whatever protocol it runs.
 std::vector<Setting> host_settings() {
@@ -128,7 +109,9 @@ std::vector<Setting> host_settings() {
       {"public-key", "Add a member's public key, as n1=BASE64. Repeat for each member, including this node.",
        true, [](Text t, Options o) { return add_public_key(t, o.keys); }},
       {"on-follower", "Choose how a follower handles requests: forward or redirect. Default: forward.", false,
-       [](Text t, Options o) { return set(parse_word(t, kOnFollower), o.on_follower); }},
+       [](Text t, Options o) {
+         return set(parse_word<OnFollower>(t, {"forward", "redirect"}), o.on_follower);
+       }},
       {"request-timeout", "Give up on a request after this time. Default: 5s.", false,
        [](Text t, Options o) { return set(parse_node_duration(t), o.request_timeout); }},
       {"receive-timeout", "Answer 408 if a request takes longer than this to arrive. Default: 10s.", false,
@@ -138,13 +121,15 @@ std::vector<Setting> host_settings() {
       {"clients-max", "Answer 503 beyond this number of client connections. Default: 1000.", false,
        [](Text t, Options o) { return set(parse_count(t), o.clients_max); }},
       {"storage", "Choose the storage: rocksdb or memory. Default: rocksdb.", false,
-       [](Text t, Options o) { return set(parse_word(t, kStorageKinds), o.storage); }},
+       [](Text t, Options o) {
+         return set(parse_word<StorageKind>(t, {"rocksdb", "memory"}), o.storage);
+       }},
       {"disk-reserve-mib", "Refuse writes below this much free disk space, in MiB. Default: 64.", false,
        [](Text t, Options o) { return set(parse_count(t), o.disk_reserve_mib); }},
       {"log-level", "Log at this level: trace, debug, info, warn, error or off. Default: info.", false,
        set_log_level},
       {"seed", "Seed the protocol's random choices, such as service times. Default: a random seed.", false,
-       set_seed},
+       [](Text t, Options o) { return set(parse_count(t), o.seed); }},
       {"pid-file", "Write the process IDs of the supervisor and the node to this file.", false,
        [](Text t, Options o) { return set_path(t, o.pid_file); }},
   };

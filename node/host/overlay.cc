@@ -75,7 +75,7 @@ Overlay::Found Overlay::find(Space space, std::string_view key, std::string_view
   return covered(source, key) ? Found::kAbsent : Found::kUnknown;
 }
 
-void Overlay::scan(Space space, std::string_view first, std::string_view last, Below& below,
+void Overlay::scan(Space space, std::string_view first, std::string_view last, StateCursor& below,
                    const Visit& visit) const {
   const Layer& source = layer(space);
   auto it = source.entries.lower_bound(first);

@@ -3,6 +3,7 @@
 // store below until they are written. Every change has a number; settle(n) lets go of those up to n.
 
 #include "common/ids.h"
+#include "node/host/duties/snapshot_stream.h"
 #include "node/store.h"
 
 #include <array>
@@ -35,20 +36,9 @@ class Overlay {
   [[nodiscard]] Found find(Space space, std::string_view key, std::string_view& value) const;
 
   using Visit = std::function<bool(std::string_view, std::string_view)>;
-  /// Reads the store below from a key on: gives its keys in order, in the range that it was opened for.
-  class Below {
-   public:
-    Below() = default;
-    Below(const Below&) = delete;
-    Below& operator=(const Below&) = delete;
-    virtual ~Below() = default;
-    [[nodiscard]] virtual bool valid() const = 0;
-    [[nodiscard]] virtual std::string_view key() const = 0;
-    [[nodiscard]] virtual std::string_view value() const = 0;
-    virtual void next() = 0;
-  };
   /// Visits [first, last) of both layers merged, in key order; an empty `last` is the end of the space.
-  void scan(Space space, std::string_view first, std::string_view last, Below& below,
+  /// `below` stands at the beginning of that range, and ends with it.
+  void scan(Space space, std::string_view first, std::string_view last, StateCursor& below,
             const Visit& visit) const;
 
  private:

@@ -9,7 +9,6 @@
 #include <boost/asio.hpp>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 
 namespace ordeal::host {
@@ -24,17 +23,7 @@ constexpr std::size_t kInboundMax = 64;
 constexpr std::chrono::seconds kGreetingLimit{5};
 constexpr std::chrono::seconds kConnectLimit{1};
 
-/// Shared by a peer's connections; read by other threads.
-struct Counters {
-  std::atomic<bool> connected = false;
-  std::atomic<std::uint64_t> bytes_out = 0;
-  std::atomic<std::uint64_t> bytes_in = 0;
-  std::atomic<std::uint64_t> dropped = 0;
-  std::atomic<std::uint64_t> messages = 0;
-  std::atomic<std::uint64_t> payload_bytes = 0;
-  std::atomic<bool> disk_full = false;  // as the peer says
-};
-using CountersOf = std::map<NodeId, Counters>;
+using CountersOf = std::map<NodeId, PeerStats>;
 
 void tune(tcp::socket& socket, Duration unacknowledged_max) {
   ErrorCodeOf ignored;  // Ignored: a connection that is not tuned works as well, only slower.
@@ -51,7 +40,7 @@ void tune(tcp::socket& socket, Duration unacknowledged_max) {
 /// Our connection to one peer: connects, greets, sends, and begins again when it breaks.
 class Outbound : public std::enable_shared_from_this<Outbound> {
  public:
-  Outbound(asio::io_context& io, const PeersOptions& options, const PeerAddress& peer, Counters& counters)
+  Outbound(asio::io_context& io, const PeersOptions& options, const PeerAddress& peer, PeerStats& counters)
       : options_(options),
         peer_(peer),
         counters_(counters),
@@ -61,17 +50,26 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
         backoff_(options.backoff_min),
         rng_(Rng(static_cast<std::uint64_t>(os::monotonic_now().ns())).split("backoff", peer.node.value())) {}
 
+  /// The handler of an operation of this attempt. It keeps this object alive, and gives the result to `next`.
+  template <class Next>
+  auto then(Next next) {
+    return
+        [self = shared_from_this(), attempt = attempt_, next](ErrorCodeOf error, const auto& result) -> void {
+          if (attempt != self->attempt_) return;
+          if (error) return self->fail(error.message());
+          next(result);
+        };
+  }
+
   void connect() {
     if (stopped_) return;
     ++attempt_;
     limit(kConnectLimit);
     resolver_.async_resolve(peer_.peer.host, std::to_string(peer_.peer.port),
-                            [self = shared_from_this(), attempt = attempt_](
-                                ErrorCodeOf error, const tcp::resolver::results_type& found) {
-                              if (attempt != self->attempt_) return;
-                              if (error) return self->fail(error.message());
-                              self->connect_to(found);
-                            });
+                            then([this](const tcp::resolver::results_type& found) {
+                              asio::async_connect(socket_, found,
+                                                  then([this](const tcp::endpoint&) { greet(); }));
+                            }));
   }
 
   void send(std::string_view payload) {
@@ -98,14 +96,11 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
     writing_ = true;
     active_.clear();
     active_.swap(queue_);
-    asio::async_write(socket_, asio::buffer(active_),
-                      [self = shared_from_this(), attempt = attempt_](ErrorCodeOf error, std::size_t size) {
-                        if (attempt != self->attempt_) return;
-                        self->writing_ = false;
-                        if (error) return self->fail(error.message());
-                        self->counters_.bytes_out += size;
-                        self->flush();
-                      });
+    asio::async_write(socket_, asio::buffer(active_), then([this](std::size_t size) {
+                        writing_ = false;
+                        counters_.bytes_out += size;
+                        flush();
+                      }));
   }
 
   void stop() {
@@ -116,40 +111,25 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
   }
 
  private:
-  void connect_to(const tcp::resolver::results_type& found) {
-    asio::async_connect(socket_, found,
-                        [self = shared_from_this(), attempt = attempt_](ErrorCodeOf error, const auto&) {
-                          if (attempt != self->attempt_) return;
-                          if (error) return self->fail(error.message());
-                          self->greet();
-                        });
-  }
-
   void greet() {
     tune(socket_, options_.unacknowledged_max);
     active_.clear();
     append_frame(FrameKind::kHello, encode(Hello{options_.cluster, options_.self, peer_.node}), active_);
     limit(kGreetingLimit);
-    asio::async_write(socket_, asio::buffer(active_),
-                      [self = shared_from_this(), attempt = attempt_](ErrorCodeOf error, std::size_t) {
-                        if (attempt != self->attempt_) return;
-                        if (error) return self->fail(error.message());
-                        self->reader_ = FrameReader();
-                        self->read();
-                      });
+    asio::async_write(socket_, asio::buffer(active_), then([this](std::size_t) {
+                        reader_ = FrameReader();
+                        read();
+                      }));
   }
 
   /// The answer to the greeting; after it nothing comes but the end.
   void read() {
-    socket_.async_read_some(
-        asio::buffer(reader_.prepare(kFrameHeaderSize + kHelloPayloadMax),
-                     kFrameHeaderSize + kHelloPayloadMax),
-        [self = shared_from_this(), attempt = attempt_](ErrorCodeOf error, std::size_t size) {
-          if (attempt != self->attempt_) return;
-          if (error) return self->fail(error.message());
-          self->reader_.commit(size);
-          self->take_answer();
-        });
+    constexpr std::size_t kAnswerSize = kFrameHeaderSize + kHelloPayloadMax;
+    socket_.async_read_some(asio::buffer(reader_.prepare(kAnswerSize), kAnswerSize),
+                            then([this](std::size_t size) {
+                              reader_.commit(size);
+                              take_answer();
+                            }));
   }
 
   void take_answer() {
@@ -203,7 +183,7 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
 
   const PeersOptions& options_;
   PeerAddress peer_;
-  Counters& counters_;
+  PeerStats& counters_;
   tcp::resolver resolver_;
   tcp::socket socket_;
   asio::steady_timer timer_;
@@ -360,22 +340,8 @@ class TcpPeers : public PeerTransport {
   void tell_disk_full(bool full) override {
     for (auto& [node, connection] : outbound_) connection->tell_disk_full(full);
   }
-  [[nodiscard]] bool disk_full(NodeId peer) const override {
-    const auto it = counters_.find(peer);
-    return it != counters_.end() && it->second.disk_full;
-  }
-  [[nodiscard]] bool any_disk_full() const override {
-    return std::any_of(counters_.begin(), counters_.end(),
-                       [](const auto& peer) { return peer.second.disk_full.load(); });
-  }
 
-  [[nodiscard]] std::map<NodeId, PeerStats> stats() const override {
-    std::map<NodeId, PeerStats> all;
-    for (const auto& [node, counters] : counters_)
-      all[node] = {counters.connected, counters.bytes_out, counters.bytes_in,
-                   counters.dropped,   counters.messages,  counters.payload_bytes};
-    return all;
-  }
+  [[nodiscard]] const CountersOf& stats() const override { return counters_; }
 
   void stop() override {
     ErrorCodeOf ignored;  // Ignored: it is being thrown away.

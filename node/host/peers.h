@@ -1,7 +1,7 @@
 #pragma once
 // The transport between nodes: to each peer one connection that carries our messages, from each peer those it
 // opened to us. Messages to a peer that is not connected, or whose queue is full, are dropped and counted:
-// protocols bear loss, and a queue that grows only makes old news. For the I/O thread alone, but for stats().
+// protocols bear loss, and a queue that grows only makes old news. For the I/O thread alone.
 
 #include "common/ids.h"
 #include "common/result.h"
@@ -24,6 +24,7 @@ namespace ordeal::host {
 
 struct PeerStats {
   bool connected = false;
+  bool disk_full = false;  ///< as the peer said last
   std::uint64_t bytes_out = 0;
   std::uint64_t bytes_in = 0;
   std::uint64_t dropped = 0;        ///< messages that were not sent
@@ -55,10 +56,7 @@ class PeerTransport {
   virtual void send(std::vector<Outgoing>& messages) = 0;
   /// Tells all peers, now and whenever one connects, whether the disk of this node is full.
   virtual void tell_disk_full(bool full) = 0;
-  /// What the peer said last of its disk.
-  [[nodiscard]] virtual bool disk_full(NodeId peer) const = 0;
-  [[nodiscard]] virtual bool any_disk_full() const = 0;
-  [[nodiscard]] virtual std::map<NodeId, PeerStats> stats() const = 0;
+  [[nodiscard]] virtual const std::map<NodeId, PeerStats>& stats() const = 0;
   virtual void stop() = 0;
 };
 

@@ -143,55 +143,27 @@ Status make_directory(rocksdb::Env& env, const std::string& directory) {
   return sync_directory(env, above);
 }
 
-Status iterator_status(const rocksdb::Iterator& it, const ReadGuard& guard, std::string_view doing) {
-  const rocksdb::Status status = it.status().ok() ? rocksdb::Status(guard.status()) : it.status();
-  return status.ok() ? Status() : Status(rocks_error(status, doing));
-}
-
-class RocksRange : public RocksDatabase::Range {
+/// Walks the keys of a family up to `end`, or to its last if that is empty. It shows them without `prefix`.
+class RocksCursor : public StateCursor {
  public:
-  RocksRange(rocksdb::DB& db, const ReadGuard& guard, rocksdb::ColumnFamilyHandle* family,
-             std::size_t prefix_size, Bytes first, Bytes last)
-      : guard_(guard), prefix_size_(prefix_size), last_(std::move(last)), bound_(last_) {
-    rocksdb::ReadOptions options;
-    if (!last_.empty()) options.iterate_upper_bound = &bound_;
-    it_.reset(db.NewIterator(options, family));
-    it_->Seek(first);
-  }
-
-  [[nodiscard]] bool valid() const override { return it_->Valid() && guard_.status().ok(); }
-  [[nodiscard]] std::string_view key() const override { return view(it_->key()).substr(prefix_size_); }
-  [[nodiscard]] std::string_view value() const override { return view(it_->value()); }
-  void next() override { it_->Next(); }
-  [[nodiscard]] Status status() const override { return iterator_status(*it_, guard_, "reading a range"); }
-
- private:
-  const ReadGuard& guard_;
-  std::size_t prefix_size_;
-  Bytes last_;
-  rocksdb::Slice bound_;
-  std::unique_ptr<rocksdb::Iterator> it_;
-};
-
-class PinnedState : public StateCursor {
- public:
-  PinnedState(rocksdb::DB& db, const ReadGuard& guard, rocksdb::ColumnFamilyHandle* family, Bytes prefix,
-              Bytes end)
+  /// `pins`: for a snapshot, which is read once and slowly.
+  RocksCursor(rocksdb::DB& db, const ReadGuard& guard, rocksdb::ColumnFamilyHandle* family, Bytes prefix,
+              Bytes end, bool pins)
       : db_(db),
         guard_(guard),
         prefix_(std::move(prefix)),
         end_(std::move(end)),
         bound_(end_),
-        pin_(db.GetSnapshot()) {
+        pin_(pins ? db.GetSnapshot() : nullptr) {
     rocksdb::ReadOptions options;
     options.snapshot = pin_;
-    options.fill_cache = false;
-    options.iterate_upper_bound = &bound_;
+    options.fill_cache = !pins;
+    if (!end_.empty()) options.iterate_upper_bound = &bound_;
     it_.reset(db.NewIterator(options, family));
   }
-  ~PinnedState() override {
+  ~RocksCursor() override {
     it_.reset();
-    db_.ReleaseSnapshot(pin_);
+    if (pin_ != nullptr) db_.ReleaseSnapshot(pin_);
   }
 
   void seek(std::string_view key) override { it_->Seek(prefix_ + Bytes(key)); }
@@ -199,7 +171,11 @@ class PinnedState : public StateCursor {
   [[nodiscard]] std::string_view key() const override { return view(it_->key()).substr(prefix_.size()); }
   [[nodiscard]] std::string_view value() const override { return view(it_->value()); }
   void next() override { it_->Next(); }
-  [[nodiscard]] Status status() const override { return iterator_status(*it_, guard_, "reading a snapshot"); }
+  [[nodiscard]] Status status() const override {
+    const rocksdb::Status status = it_->status().ok() ? rocksdb::Status(guard_.status()) : it_->status();
+    if (status.ok()) return {};
+    return rocks_error(status, pin_ != nullptr ? "reading a snapshot" : "reading a range");
+  }
 
  private:
   rocksdb::DB& db_;
@@ -390,18 +366,18 @@ Result<std::optional<Bytes>> RocksDatabase::get(Space space, Generation generati
   return rocks_error(status, "reading a key");
 }
 
-std::unique_ptr<RocksDatabase::Range> RocksDatabase::range(Space space, Generation generation,
-                                                           std::string_view first,
-                                                           std::string_view last) const {
-  const std::size_t prefix_size = space == Space::kLog ? 0 : 4;
-  return std::make_unique<RocksRange>(
-      *db_, *guard_, family(space), prefix_size, full_key(space, generation, first),
-      last.empty() ? end_of(space, generation) : full_key(space, generation, last));
+std::unique_ptr<StateCursor> RocksDatabase::range(Space space, Generation generation, std::string_view first,
+                                                  std::string_view last) const {
+  auto cursor = std::make_unique<RocksCursor>(
+      *db_, *guard_, family(space), full_key(space, generation, {}),
+      last.empty() ? end_of(space, generation) : full_key(space, generation, last), /*pins=*/false);
+  cursor->seek(first);
+  return cursor;
 }
 
 std::unique_ptr<StateCursor> RocksDatabase::pin(Generation generation) const {
-  return std::make_unique<PinnedState>(*db_, *guard_, families_[2], generation_prefix(generation),
-                                       end_of(Space::kState, generation));
+  return std::make_unique<RocksCursor>(*db_, *guard_, families_[2], generation_prefix(generation),
+                                       end_of(Space::kState, generation), /*pins=*/true);
 }
 
 }  // namespace ordeal::host

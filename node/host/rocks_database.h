@@ -70,12 +70,8 @@ class RocksDatabase {
   [[nodiscard]] Result<std::optional<Bytes>> get(Space space, Generation generation,
                                                  std::string_view key) const;
   /// Walks [first, last) of a space; an empty `last` is its end. `status` must be asked afterwards.
-  class Range : public Overlay::Below {
-   public:
-    [[nodiscard]] virtual Status status() const = 0;
-  };
-  [[nodiscard]] std::unique_ptr<Range> range(Space space, Generation generation, std::string_view first,
-                                             std::string_view last) const;
+  [[nodiscard]] std::unique_ptr<StateCursor> range(Space space, Generation generation, std::string_view first,
+                                                   std::string_view last) const;
   /// Pins the state as it is now.
   [[nodiscard]] std::unique_ptr<StateCursor> pin(Generation generation) const;
 

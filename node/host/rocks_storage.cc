@@ -207,15 +207,8 @@ class RocksStorage : public Storage {
       progress_.written = job.number;
     }
     if (Status status = commit(progress_.durable != Ticket(0)); !status.ok()) return status;
-    report();
+    if (progress_.written != 0) sink_->advanced(std::exchange(progress_, {}));
     return {};
-  }
-
-  void report() {
-    if (progress_.written == 0) return;
-    StorageProgress progress;
-    std::swap(progress, progress_);
-    sink_->advanced(std::move(progress));
   }
 
   /// Writes what was gathered. Waits for room on a full disk; any other error is final.

@@ -21,11 +21,6 @@ constexpr std::size_t kDenseEventsMax = 400;
 constexpr std::int64_t kDenseTimeouts = 40;
 constexpr std::int64_t kEndingTimeouts = 12;
 
-template <class Item>
-Item one_of(Rng& rng, std::initializer_list<Item> items) {
-  return *(items.begin() + rng.below(items.size()));
-}
-
 /// Plans print whole milliseconds best, and nodes parse no others.
 Duration whole_ms(Duration duration) {
   return milliseconds(std::max<std::int64_t>(duration.ms(), 1));

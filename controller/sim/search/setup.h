@@ -12,6 +12,12 @@
 
 namespace ordeal::sim {
 
+/// An item that is listed twice is twice as likely.
+template <class Item>
+Item one_of(Rng& rng, std::initializer_list<Item> items) {
+  return *(items.begin() + rng.below(items.size()));
+}
+
 /// Those whose checks the protocol must pass.
 [[nodiscard]] std::vector<std::string_view> promised_workloads(const ProtocolRow& protocol);
 [[nodiscard]] std::string draw_workload(Rng rng, const ProtocolRow& protocol);

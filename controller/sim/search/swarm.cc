@@ -42,11 +42,6 @@ const std::vector<Kind>& kinds() {
   return all;
 }
 
-template <class Item>
-const Item& pick(Rng& rng, const std::vector<Item>& items) {
-  return items[rng.below(items.size())];
-}
-
 Duration between(Rng& rng, Duration low, Duration high) {
   return Duration(rng.between(low.ns(), high.ns()));
 }
@@ -66,34 +61,17 @@ enum class Mood {
   kMembers,    ///< members come and go while leaders change and nodes lag
 };
 
-Mood draw_mood(Rng& rng) {
-  static const std::vector<Mood> kMoods{Mood::kAny,       Mood::kAny,    Mood::kStorm,  Mood::kLag,
-                                        Mood::kElections, Mood::kLeases, Mood::kMembers};
-  return pick(rng, kMoods);
-}
-
 Duration draw_election_timeout(Rng& rng, Mood mood) {
-  static const std::vector<std::int64_t> kAny{150, 300, 500, 1000, 1000};
-  static const std::vector<std::int64_t> kLong{300, 500, 1000};
-  static const std::vector<std::int64_t> kShort{150, 300};
-  switch (mood) {
-    case Mood::kStorm:
-    case Mood::kElections:
-      return milliseconds(150);
-    case Mood::kLeases:
-      return milliseconds(pick(rng, kLong));
-    case Mood::kMembers:
-      return milliseconds(pick(rng, kShort));
-    case Mood::kAny:
-    case Mood::kLag:
-      break;
-  }
-  return milliseconds(pick(rng, kAny));
+  if (mood == Mood::kStorm || mood == Mood::kElections) return milliseconds(150);
+  if (mood == Mood::kLeases) return milliseconds(one_of(rng, {300, 500, 1000}));
+  if (mood == Mood::kMembers) return milliseconds(one_of(rng, {150, 300}));
+  return milliseconds(one_of(rng, {150, 300, 500, 1000, 1000}));
 }
 
 void draw_reads(Rng& rng, Mood mood, Plan& plan) {
-  static const std::vector<std::string> kReads{"read-index", "read-index", "read-index", "lease", "log"};
-  plan.node_flags["read-mode"] = mood == Mood::kLeases ? "lease" : pick(rng, kReads);
+  plan.node_flags["read-mode"] =
+      mood == Mood::kLeases ? "lease"
+                            : one_of(rng, {"read-index", "read-index", "read-index", "lease", "log"});
   if (plan.node_flags["read-mode"] == "lease" && rng.chance(1, 2))
     plan.node_flags["clock-drift-max"] = "10ms";
 }
@@ -114,9 +92,8 @@ void draw_log(Rng& rng, Mood mood, Plan& plan) {
 }
 
 void draw_cluster(Rng& rng, Mood mood, Plan& plan) {
-  static const std::vector<std::uint32_t> kNodes{3, 3, 3, 4, 5, 5, 5, 6, 7};
-  static const std::vector<std::uint32_t> kManyNodes{4, 4, 5, 5, 6, 7};
-  plan.nodes = pick(rng, mood == Mood::kMembers ? kManyNodes : kNodes);
+  plan.nodes =
+      mood == Mood::kMembers ? one_of(rng, {4, 4, 5, 5, 6, 7}) : one_of(rng, {3, 3, 3, 4, 5, 5, 5, 6, 7});
   const Duration timeout = draw_election_timeout(rng, mood);
   plan.node_flags["election-timeout"] = flag(timeout);
   plan.node_flags["heartbeat"] = flag(timeout / rng.between(3, 5));
@@ -151,9 +128,8 @@ void draw_machines(Rng& rng, Mood mood, Plan& plan) {
   // Elections that are in trouble by their faults shall not also be by the machines: nothing would be
   // achieved.
   const bool quick = mood == Mood::kElections;
-  static const std::vector<std::int64_t> kDelays{300, 1'000, 5'000, 20'000};
-  static const std::vector<std::int64_t> kQuickDelays{300, 1'000, 5'000};
-  sim.delay_max = microseconds(pick(rng, quick ? kQuickDelays : kDelays));
+  sim.delay_max =
+      microseconds(quick ? one_of(rng, {300, 1'000, 5'000}) : one_of(rng, {300, 1'000, 5'000, 20'000}));
   sim.delay_min = Duration(sim.delay_max.ns() / rng.between(2, 10));
   sim.exponential = rng.chance(1, 3);
   if (mood != Mood::kAny || rng.chance(1, 2)) {
@@ -167,12 +143,10 @@ void draw_machines(Rng& rng, Mood mood, Plan& plan) {
   sim.overtaking = mood == Mood::kLag || rng.chance(1, 2);
   if (rng.chance(1, 4)) sim.bandwidth = static_cast<std::uint64_t>(rng.between(50'000, 2'000'000));
   if (rng.chance(1, 2)) sim.kept_by_cuts = static_cast<std::uint32_t>(rng.between(100, 1000));
-  static const std::vector<std::int64_t> kSyncs{200, 1'000, 10'000, 50'000};
-  static const std::vector<std::int64_t> kQuickSyncs{200, 1'000, 10'000};
-  sim.sync_max = microseconds(pick(rng, quick ? kQuickSyncs : kSyncs));
+  sim.sync_max =
+      microseconds(quick ? one_of(rng, {200, 1'000, 10'000}) : one_of(rng, {200, 1'000, 10'000, 50'000}));
   sim.sync_min = Duration(sim.sync_max.ns() / rng.between(2, 10));
-  static const std::vector<std::int64_t> kClientDelays{400, 400, 5'000, 50'000};
-  sim.client_delay_max = microseconds(pick(rng, kClientDelays));
+  sim.client_delay_max = microseconds(one_of(rng, {400, 400, 5'000, 50'000}));
   sim.client_delay_min = Duration(sim.client_delay_max.ns() / rng.between(2, 10));
   if (rng.chance(1, 3)) sim.client_loss = static_cast<std::uint32_t>(rng.between(1, 50));
   // Each chunk of a snapshot waits for the disk: many small ones on a slow disk would take longer than
@@ -191,27 +165,16 @@ FaultRequest draw_request(Rng& rng, const Plan& plan, const std::vector<const Ki
     const Kind& kind = *on[rng.below(on.size())];
     FaultRequest request;
     request.fault = fault_traits(kind.fault).name;
-    const std::vector<std::string_view> shapes = shapes_drawn(kind.fault);
-    request.shape = pick(rng, shapes);
-    request.target = pick(rng, kind.targets);
+    request.shape = rng.pick(shapes_drawn(kind.fault));
+    request.target = rng.pick(kind.targets);
     if (is_within_guarantees(plan, request, power) && check_fault(request, plan.nodes).ok()) return request;
   }
 }
 
 std::uint32_t fifths_of(const Kind& kind, Mood mood) {
-  switch (mood) {
-    case Mood::kElections:
-      return kind.for_elections;
-    case Mood::kLeases:
-      return kind.for_leases;
-    case Mood::kMembers:
-      return kind.for_members;
-    case Mood::kAny:
-    case Mood::kStorm:
-    case Mood::kLag:
-      break;
-  }
-  return 2;
+  if (mood == Mood::kElections) return kind.for_elections;
+  if (mood == Mood::kLeases) return kind.for_leases;
+  return mood == Mood::kMembers ? kind.for_members : 2;
 }
 
 std::vector<const Kind*> draw_kinds(Rng& rng, Mood mood) {
@@ -234,8 +197,6 @@ struct Pace {
 };
 
 Pace draw_pace(Rng& rng, Mood mood, Duration election_timeout) {
-  static const std::vector<std::int64_t> kGaps{300, 1'000, 3'000, 6'000};
-  static const std::vector<std::int64_t> kLengths{300, 1'000, 4'000};
   // Where leaders shall change, what counts is how long a fault lasts beside an election timeout.
   static const std::vector<std::int64_t> kElections{1, 2, 4};
   static const std::vector<std::int64_t> kReigns{3, 6, 12};
@@ -243,17 +204,17 @@ Pace draw_pace(Rng& rng, Mood mood, Duration election_timeout) {
     case Mood::kStorm:
       return {milliseconds(400), milliseconds(300)};
     case Mood::kElections:
-      return {election_timeout * pick(rng, kElections), election_timeout * pick(rng, kElections)};
+      return {election_timeout * rng.pick(kElections), election_timeout * rng.pick(kElections)};
     case Mood::kLeases:
-      return {election_timeout * pick(rng, kElections), election_timeout * pick(rng, kReigns)};
+      return {election_timeout * rng.pick(kElections), election_timeout * rng.pick(kReigns)};
     case Mood::kMembers:
-      return {election_timeout * pick(rng, kElections) * 2, election_timeout * pick(rng, kReigns) * 2};
+      return {election_timeout * rng.pick(kElections) * 2, election_timeout * rng.pick(kReigns) * 2};
     case Mood::kAny:
     case Mood::kLag:
       break;
   }
-  const Duration gap = milliseconds(pick(rng, kGaps));
-  return {gap, milliseconds(pick(rng, kLengths))};
+  const Duration gap = milliseconds(one_of(rng, {300, 1'000, 3'000, 6'000}));
+  return {gap, milliseconds(one_of(rng, {300, 1'000, 4'000}))};
 }
 
 /// Moments of which faults wait, and of how many faults in a hundred that is so.
@@ -263,22 +224,17 @@ struct Moments {
 };
 
 Moments draw_moments(Rng& rng, Mood mood) {
-  static const std::vector<NodeEventKind> kOfElections{
-      NodeEventKind::kLeaderElected, NodeEventKind::kLeaderElected, NodeEventKind::kElectionStarted,
-      NodeEventKind::kVoteGranted,   NodeEventKind::kTermChanged,   NodeEventKind::kLeaderSteppedDown};
+  using enum NodeEventKind;
+  static const std::vector<NodeEventKind> kOfElections{kLeaderElected, kLeaderElected, kElectionStarted,
+                                                       kVoteGranted,   kTermChanged,   kLeaderSteppedDown};
   static const std::vector<NodeEventKind> kOthers{
-      NodeEventKind::kLogCut,          NodeEventKind::kLogCompacted,
-      NodeEventKind::kSnapshotStarted, NodeEventKind::kSnapshotInstalled,
-      NodeEventKind::kMembersChanged,  NodeEventKind::kTransferStarted,
-      NodeEventKind::kNodeStarted,     NodeEventKind::kEntryAppended,
-      NodeEventKind::kEntryCommitted,  NodeEventKind::kBeforeSync,
-      NodeEventKind::kAfterSync};
-  static const std::vector<std::uint64_t> kPercents{0, 0, 25, 75};
-  static const std::vector<std::uint64_t> kManyPercents{0, 50, 75};
+      kLogCut,      kLogCompacted,  kSnapshotStarted, kSnapshotInstalled, kMembersChanged, kTransferStarted,
+      kNodeStarted, kEntryAppended, kEntryCommitted,  kBeforeSync,        kAfterSync};
   Moments moments;
-  moments.percent = pick(rng, mood == Mood::kElections || mood == Mood::kMembers ? kManyPercents : kPercents);
+  moments.percent = mood == Mood::kElections || mood == Mood::kMembers ? one_of(rng, {0, 50, 75})
+                                                                       : one_of(rng, {0, 0, 25, 75});
   for (std::uint64_t n = rng.between(1, 3); n > 0; --n)
-    moments.kinds.push_back(pick(rng, rng.chance(1, 2) ? kOfElections : kOthers));
+    moments.kinds.push_back(rng.pick(rng.chance(1, 2) ? kOfElections : kOthers));
   return moments;
 }
 
@@ -288,7 +244,7 @@ void await_moment(Rng& rng, const Moments& moments, Duration election_timeout, c
   if (!rng.chance(moments.percent, 100)) return;
   const ProtocolRow* protocol = find_protocol(plan.protocol);
   FaultTrigger trigger;
-  trigger.kind = pick(rng, moments.kinds);
+  trigger.kind = rng.pick(moments.kinds);
   trigger.count = static_cast<std::uint32_t>(rng.between(1, 2));
   // At that very moment, or while what began then goes on.
   if (rng.chance(1, 2)) trigger.after = milliseconds(rng.between(0, election_timeout.ms()));
@@ -353,7 +309,8 @@ Plan draw_plan(const SwarmOptions& options, std::uint64_t seed) {
   plan.time_limit = options.time_limit;
   plan.seed = seed;
   Rng moods = rng.split("mood");
-  const Mood mood = draw_mood(moods);
+  const Mood mood = one_of(moods, {Mood::kAny, Mood::kAny, Mood::kStorm, Mood::kLag, Mood::kElections,
+                                   Mood::kLeases, Mood::kMembers});
   Rng cluster = rng.split("cluster");
   draw_cluster(cluster, mood, plan);
   // For cores that have one. Small, so that it fills, and what counts a window later counts soon.

@@ -1,5 +1,6 @@
 #include "controller/sim/search/write_out.h"
 
+#include "checkers/detail_members.h"
 #include "controller/run/arrivals.h"
 #include "controller/run/parts.h"
 
@@ -24,20 +25,13 @@ bool by_client(const Op& op) {
   return op.process != kNemesisProcess;
 }
 
-/// A member of a fault's value; empty: it has none.
-std::string text_of(const Op& op, std::string_view member) {
-  const Value* value = op.value.find(member);
-  const std::string* text = value == nullptr ? nullptr : value->as_string();
-  return text == nullptr ? std::string() : *text;
-}
-
 /// Where the fault that was due is begun in the history, or noted as one that could not be.
 History::const_iterator find_start(History::const_iterator from, const History& history, const DueFault& due,
                                    Duration at) {
   return std::find_if(from, history.end(), [&](const Op& op) {
     return op.type == OpType::kInvoke && !by_client(op) && op.time >= at &&
-           op.f == "start-" + due.request.fault && text_of(op, "shape") == due.request.shape &&
-           text_of(op, "target") == due.request.target && op.value.find("when") == nullptr;
+           op.f == "start-" + due.request.fault && detail_text(op.value, "shape") == due.request.shape &&
+           detail_text(op.value, "target") == due.request.target && op.value.find("when") == nullptr;
   });
 }
 

@@ -7,14 +7,6 @@ namespace {
 
 constexpr Duration kLead = seconds(2);  ///< a few election timeouts
 
-Excerpt::Operation named(const WitnessStep& step, bool guilty) {
-  Excerpt::Operation operation;
-  operation.invoke = static_cast<std::int64_t>(step.invoke);
-  if (step.complete) operation.complete = static_cast<std::int64_t>(*step.complete);
-  operation.guilty = guilty;
-  return operation;
-}
-
 const Witness* first_witness(const SimResult& result) {
   for (const Finding& finding : result.findings) {
     if (finding.verdict != Verdict::kInvalid || finding.checker != result.kind) continue;
@@ -39,7 +31,8 @@ void widen(const History& history, const Excerpt::Operation& operation, Excerpt&
 void tell_witness(const History& history, const Witness& witness, Excerpt& excerpt) {
   const auto add = [&](const std::vector<WitnessStep>& steps, bool bystanders, bool guilty) {
     for (const WitnessStep& step : steps) {
-      if (step.bystander == bystanders) excerpt.operations.push_back(named(step, guilty));
+      if (step.bystander == bystanders)
+        excerpt.operations.push_back({static_cast<std::int64_t>(step.invoke), step.complete, guilty});
     }
   };
   add(witness.stuck, /*bystanders=*/true, /*guilty=*/false);

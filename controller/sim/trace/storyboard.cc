@@ -68,27 +68,6 @@ std::string targets_of(const Value& value) {
   return text;
 }
 
-std::vector<NodeId> nodes_of(const Value& value) {
-  std::vector<NodeId> nodes;
-  for (const std::string& name : detail_texts(value, "nodes")) {
-    const NodeId id = parse_node_name(name);
-    if (id != kNoNode) nodes.push_back(id);
-  }
-  return nodes;
-}
-
-/// What became of a message.
-StoryRow end_of(const StoryRow& send, RowKind kind, MonotonicTime at) {
-  StoryRow row;
-  row.kind = kind;
-  row.rank = send.rank;
-  row.at = at;
-  row.link = send.link;
-  row.message = send.message;
-  row.name = send.name;
-  return row;
-}
-
 }  // namespace
 
 // --- What happens -----------------------------------------------------------------------------------------
@@ -134,19 +113,22 @@ void Storyboard::sent(MonotonicTime at, Cut link, std::uint64_t message, const B
   sends_[message] = std::move(row);
 }
 
-void Storyboard::arrived(MonotonicTime at, Cut /*link*/, std::uint64_t message) {
+void Storyboard::add_end(RowKind kind, MonotonicTime at, std::uint64_t message, std::string_view text) {
   const auto send = sends_.find(message);
   if (send == sends_.end() || at > excerpt_.to) return;
-  StoryRow row = end_of(send->second, RowKind::kArrival, at);
+  StoryRow row = send->second;
+  row.kind = kind;
+  row.at = at;
+  row.text = text;
   add(std::move(row));
 }
 
+void Storyboard::arrived(MonotonicTime at, Cut /*link*/, std::uint64_t message) {
+  add_end(RowKind::kArrival, at, message, "");
+}
+
 void Storyboard::lost(MonotonicTime at, Cut /*link*/, std::uint64_t message, std::string_view why) {
-  const auto send = sends_.find(message);
-  if (send == sends_.end() || at > excerpt_.to) return;
-  StoryRow row = end_of(send->second, RowKind::kLoss, at);
-  row.text = why;
-  add(std::move(row));
+  add_end(RowKind::kLoss, at, message, why);
 }
 
 void Storyboard::happened(MonotonicTime at, NodeId node, const Event& event) {
@@ -256,8 +238,10 @@ void Storyboard::fault(MonotonicTime at, const Op& op) {
     const std::string what = op.f.substr(std::string_view("start-").size());
     begin_span(StorySpan::Kind::kFault, kNoNode, at, what + whom).number = number;
     if (fault_traits(what).shape({}).effect != FaultEffect::kPauses) return;
-    for (const NodeId node : nodes_of(op.value))
-      begin_span(StorySpan::Kind::kPaused, node, at, {}).number = number;
+    for (const std::string& name : detail_texts(op.value, "nodes")) {
+      if (const NodeId node = parse_node_name(name); node != kNoNode)
+        begin_span(StorySpan::Kind::kPaused, node, at, {}).number = number;
+    }
     return;
   }
   if (starts && op.type == OpType::kOk) {
@@ -324,21 +308,8 @@ std::vector<std::uint64_t> distances(const std::deque<StoryRow>& rows) {
 
 /// An election far away says more than a client's request far away.
 std::uint64_t farness(Rank rank, std::uint64_t distance) {
-  switch (rank) {
-    case Rank::kCore:
-      return 0;
-    case Rank::kTurn:
-      return distance;
-    case Rank::kElection:
-      return distance * 2;
-    case Rank::kReplication:
-      return distance * 4;
-    case Rank::kOther:
-      return distance * 8;
-    case Rank::kHeartbeat:
-      break;
-  }
-  return UINT64_MAX;
+  constexpr std::array<std::uint64_t, 5> kWeights = {0, 1, 2, 4, 8};  // By Rank.
+  return rank == Rank::kHeartbeat ? UINT64_MAX : distance * kWeights.at(static_cast<std::size_t>(rank));
 }
 
 std::vector<Item> items_of(const std::deque<StoryRow>& rows) {

@@ -48,6 +48,8 @@ class Storyboard : public Spectator {
   };
 
   void add(StoryRow row);
+  /// What became of a message.
+  void add_end(StoryRow::Kind kind, MonotonicTime at, std::uint64_t message, std::string_view text);
   void fault(MonotonicTime at, const Op& op);
   StorySpan& begin_span(StorySpan::Kind kind, NodeId node, MonotonicTime at, std::string text);
   void end_spans(StorySpan::Kind kind, NodeId node);

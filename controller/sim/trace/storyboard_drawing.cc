@@ -319,14 +319,13 @@ class Drawing {
 
   std::string opening() const {
     std::string svg = "<defs>";
-    const auto head = [&](std::string_view id, std::string_view color) {
+    std::vector<Family> families(kFamilies.begin(), kFamilies.end());
+    families.insert(families.end(), {kGuiltyFamily, kNamedFamily});
+    for (const Family& family : families) {
       svg += fmt::format(
           R"svg(<marker id="story-{}" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0L8 4L0 8z" fill="{}"/></marker>)svg",
-          id, color);
-    };
-    for (const Family& family : kFamilies) head(family.id, family.color);
-    head("guilty", kRed);
-    head("named", kBlue);
+          family.id, family.color);
+    }
     return svg + "</defs>" + svg::rect(0, 0, width_, height_, {.fill = kWhite});
   }
 

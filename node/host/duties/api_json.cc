@@ -19,16 +19,7 @@ std::string_view text_of(const json::string& text) {
   return {text.data(), text.size()};
 }
 
-Result<json::value> parse(std::string_view body, const json::storage_ptr& memory) {
-  json::error_code error;
-  json::value value = json::parse(json::string_view(body.data(), body.size()), error, memory);
-  if (error) return invalid_argument("the body is not valid JSON: " + error.message());
-  if (!value.is_object()) return invalid_argument("the body is not a JSON object");
-  return value;
-}
-
-template <std::size_t Size>
-Status only_members(const json::object& object, const std::array<std::string_view, Size>& allowed) {
+Status only_members(const json::object& object, std::initializer_list<std::string_view> allowed) {
   for (const auto& member : object) {
     const std::string_view name(member.key().data(), member.key().size());
     if (std::find(allowed.begin(), allowed.end(), name) == allowed.end())
@@ -36,6 +27,16 @@ Status only_members(const json::object& object, const std::array<std::string_vie
           fmt::format("unknown member '{}'; allowed: {}", name, fmt::join(allowed, ", ")));
   }
   return {};
+}
+
+Result<json::value> parse_object(std::string_view body, std::initializer_list<std::string_view> allowed,
+                                 const json::storage_ptr& memory = {}) {
+  json::error_code error;
+  json::value value = json::parse(json::string_view(body.data(), body.size()), error, memory);
+  if (error) return invalid_argument("the body is not valid JSON: " + error.message());
+  if (!value.is_object()) return invalid_argument("the body is not a JSON object");
+  if (Status members = only_members(value.get_object(), allowed); !members.ok()) return members.error();
+  return value;
 }
 
 Result<Bytes> parse_bytes(const json::value& value, std::string_view name) {
@@ -79,11 +80,11 @@ Result<kv::Step> parse_step(const json::value& value) {
   const std::string_view expects = kv::expected_name(*kind);
   Status members;
   if (kv::has_expected(*kind)) {
-    members = only_members(*object, std::array<std::string_view, 4>{"op", "key", expects, "value"});
+    members = only_members(*object, {"op", "key", expects, "value"});
   } else if (writes) {
-    members = only_members(*object, std::array<std::string_view, 3>{"op", "key", "value"});
+    members = only_members(*object, {"op", "key", "value"});
   } else {
-    members = only_members(*object, std::array<std::string_view, 2>{"op", "key"});
+    members = only_members(*object, {"op", "key"});
   }
   if (!members.ok()) return members.error();
   auto key = step_bytes(*object, "key");
@@ -179,12 +180,9 @@ void append_stored(const kv::Stored& stored, std::string& out) {
 Result<TransactionBody> parse_transaction(std::string_view body) {
   std::array<unsigned char, 4096> space;  // NOLINT: filled by the parser before it is read
   json::monotonic_resource memory(space.data(), space.size());
-  const auto value = parse(body, &memory);
+  const auto value = parse_object(body, {"session", "sequence", "token", "steps", "timeout_ms"}, &memory);
   if (!value.ok()) return value.error();
   const json::object& object = value->get_object();
-  const Status members = only_members(
-      object, std::array<std::string_view, 5>{"session", "sequence", "token", "steps", "timeout_ms"});
-  if (!members.ok()) return members.error();
   kv::Command command;
   auto session = parse_session(object);
   if (!session.ok()) return session.error();
@@ -208,23 +206,17 @@ Result<TransactionBody> parse_transaction(std::string_view body) {
 }
 
 Result<NodeId> parse_leadership(std::string_view body) {
-  const auto value = parse(body, {});
+  const auto value = parse_object(body, {"target"});
   if (!value.ok()) return value.error();
-  const json::object& object = value->get_object();
-  if (Status status = only_members(object, std::array<std::string_view, 1>{"target"}); !status.ok())
-    return status.error();
-  const json::value* target = object.if_contains("target");
+  const json::value* target = value->get_object().if_contains("target");
   if (target == nullptr) return kNoNode;
   return parse_node(*target, "target");
 }
 
 Result<Members> parse_members(std::string_view body) {
-  const auto value = parse(body, {});
+  const auto value = parse_object(body, {"voters", "learners"});
   if (!value.ok()) return value.error();
   const json::object& object = value->get_object();
-  if (Status status = only_members(object, std::array<std::string_view, 2>{"voters", "learners"});
-      !status.ok())
-    return status.error();
   auto voters = parse_nodes(object, "voters");
   if (!voters.ok()) return voters.error();
   auto learners = parse_nodes(object, "learners");

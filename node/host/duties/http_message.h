@@ -53,9 +53,9 @@ struct ApiErrorRow {
 struct HttpFault {
   ApiError error = ApiError::kInternal;
   std::string message;
-  NodeId leader;         ///< kNoNode: not known or beside the point
-  std::string endpoint;  ///< of the leader: "http://10.0.0.2:8000"; may be empty
-  std::string headers;   ///< whole lines to add: Allow, Location
+  NodeId leader = {};         ///< kNoNode: not known or beside the point
+  std::string endpoint = {};  ///< of the leader: "http://10.0.0.2:8000"; may be empty
+  std::string headers = {};   ///< whole lines to add: Allow, Location
 };
 
 /// The body of a good answer, or why there is none.

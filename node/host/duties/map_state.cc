@@ -119,22 +119,33 @@ void MapState::take_back(Undo undo) {
 
 // --- MapSnapshots -----------------------------------------------------------------------------------------
 
-void MapSnapshots::take(const SnapshotTake& step, const MapState& state) {
-  writers_.insert_or_assign(
-      step.id, SnapshotWriter(std::make_unique<MapCursor>(state.content(Space::kState)), left_out_));
+Result<std::optional<Batch>> MapSnapshots::carry_out(SnapshotStep& step, LogIndex applied,
+                                                     const MapState& state, std::vector<Input>& reports) {
+  if (auto* last = std::get_if<SnapshotInstall>(&step)) return install(*last, reports);
+  Status status;
+  if (const auto* take = std::get_if<SnapshotTake>(&step)) {
+    writers_.insert_or_assign(
+        take->id, SnapshotWriter(std::make_unique<MapCursor>(state.content(Space::kState)), left_out_));
+    reports.emplace_back(SnapshotTaken{take->id, applied});
+  } else if (const auto* drop = std::get_if<SnapshotDrop>(&step)) {
+    writers_.erase(drop->id);
+    staged_.erase(drop->id);
+  } else if (const auto* chunk = std::get_if<SnapshotRead>(&step)) {
+    status = read(*chunk, reports);
+  } else {
+    status = stage(std::get<SnapshotStage>(step));
+  }
+  if (!status.ok()) return status.error();
+  return std::optional<Batch>();
 }
 
-Result<std::optional<SnapshotChunk>> MapSnapshots::read(const SnapshotRead& step) {
+Status MapSnapshots::read(const SnapshotRead& step, std::vector<Input>& reports) {
   const auto it = writers_.find(step.id);
-  if (it == writers_.end()) return std::optional<SnapshotChunk>();
+  if (it == writers_.end()) return {};  // dropped before
   auto piece = it->second.read(step.offset, step.size_max);
   if (!piece.ok()) return piece.error();
-  return std::optional<SnapshotChunk>({step.id, step.offset, std::move(piece->bytes), piece->last});
-}
-
-void MapSnapshots::drop(const SnapshotDrop& step) {
-  writers_.erase(step.id);
-  staged_.erase(step.id);
+  reports.emplace_back(SnapshotChunk{step.id, step.offset, std::move(piece->bytes), piece->last});
+  return {};
 }
 
 Status MapSnapshots::stage(const SnapshotStage& step) {
@@ -147,7 +158,7 @@ Status MapSnapshots::stage(const SnapshotStage& step) {
   });
 }
 
-Result<Batch> MapSnapshots::install(SnapshotInstall& step) {
+Result<std::optional<Batch>> MapSnapshots::install(SnapshotInstall& step, std::vector<Input>& reports) {
   const auto it = staged_.find(step.id);
   if (it == staged_.end() || !it->second.parser.finished()) return gap();
   Batch batch;
@@ -157,7 +168,8 @@ Result<Batch> MapSnapshots::install(SnapshotInstall& step) {
                          std::make_move_iterator(part->changes.end()));
   }
   staged_.clear();
-  return batch;
+  reports.emplace_back(SnapshotInstalled{step.id, step.index});
+  return std::optional(std::move(batch));
 }
 
 }  // namespace ordeal::host

@@ -74,16 +74,11 @@ class MapSnapshots {
   /// `left_out`: first byte of keys that do not get into snapshots (plant R18).
   explicit MapSnapshots(std::optional<char> left_out) : left_out_(left_out) {}
 
-  /// Pins the state as it is now.
-  void take(const SnapshotTake& step, const MapState& state);
-  /// None when the snapshot was dropped.
-  [[nodiscard]] Result<std::optional<SnapshotChunk>> read(const SnapshotRead& step);
-  void drop(const SnapshotDrop& step);
-  /// kCorruption: a gap, or a stream that does not parse.
-  [[nodiscard]] Status stage(const SnapshotStage& step);
-  /// The batch that makes the staged stream the state, the step's own batch included. kCorruption: it has no
-  /// end. Forgets everything staged.
-  [[nodiscard]] Result<Batch> install(SnapshotInstall& step);
+  /// Adds what the step reports to `reports`. Of SnapshotInstall, gives the batch that makes the staged
+  /// stream the state, the step's own batch included, and forgets everything staged. kCorruption: the stream
+  /// has a gap, does not parse, or has no end.
+  [[nodiscard]] Result<std::optional<Batch>> carry_out(SnapshotStep& step, LogIndex applied,
+                                                       const MapState& state, std::vector<Input>& reports);
 
  private:
   struct Staged {
@@ -91,6 +86,10 @@ class MapSnapshots {
     Batch batch;
     std::uint64_t size = 0;
   };
+
+  [[nodiscard]] Status read(const SnapshotRead& step, std::vector<Input>& reports);
+  [[nodiscard]] Status stage(const SnapshotStage& step);
+  [[nodiscard]] Result<std::optional<Batch>> install(SnapshotInstall& step, std::vector<Input>& reports);
 
   std::optional<char> left_out_;
   std::map<SnapshotId, SnapshotWriter> writers_;

@@ -9,7 +9,6 @@
 
 namespace ordeal::host {
 
-[[nodiscard]] HttpFault make_fault(ApiError error, std::string message);
 /// `leader_endpoint`: of `refused.leader`, "http://10.0.0.2:8000"; empty when not known. With `redirect` and
 /// an endpoint: kRedirect.
 [[nodiscard]] HttpFault refusal_fault(const Refused& refused, std::string leader_endpoint, bool redirect);

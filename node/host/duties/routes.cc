@@ -14,15 +14,13 @@ namespace {
 constexpr std::string_view kKvPrefix = "/v1/kv/";
 
 HttpFault bad_request(std::string message) {
-  return {ApiError::kBadRequest, std::move(message), {}, {}, {}};
+  return {ApiError::kBadRequest, std::move(message)};
 }
 
 HttpFault method_not_allowed(std::string_view allowed) {
-  return {ApiError::kMethodNotAllowed,
-          fmt::format("this route allows only {}", allowed),
-          {},
-          {},
-          fmt::format("Allow: {}\r\n", allowed)};
+  return {.error = ApiError::kMethodNotAllowed,
+          .message = fmt::format("this route allows only {}", allowed),
+          .headers = fmt::format("Allow: {}\r\n", allowed)};
 }
 
 Call command_call(Route route, const kv::Command& command, std::optional<Duration> timeout = {}) {
@@ -82,10 +80,8 @@ Call route_key(HttpRequest& request, std::string_view path, std::string_view que
   if (!session.ok()) return {route, bad_request(session.error().message)};
   if (route == Route::kGet && *session) return {route, bad_request("a get takes no session")};
   if (step.value.size() > kv::kValueSizeMax) {
-    return {
-        route,
-        HttpFault{
-            ApiError::kTooLarge, fmt::format("a value has at most {} bytes", kv::kValueSizeMax), {}, {}, {}}};
+    return {route,
+            HttpFault{ApiError::kTooLarge, fmt::format("a value has at most {} bytes", kv::kValueSizeMax)}};
   }
   kv::Command command;
   command.session = *session;
@@ -136,8 +132,7 @@ Call route_request(HttpRequest& request) {
   if (path == "/v1/status") return get ? Call{Route::kStatus, StatusCall{}} : not_get();
   if (path == "/healthz") return get ? Call{Route::kHealth, HealthCall{}} : not_get();
   if (path == "/metrics") return get ? Call{Route::kMetrics, MetricsCall{}} : not_get();
-  return {Route::kUnknown,
-          HttpFault{ApiError::kNotFound, "unknown route. See docs/formats/node-api.md", {}, {}, {}}};
+  return {Route::kUnknown, HttpFault{ApiError::kNotFound, "unknown route. See docs/formats/node-api.md"}};
 }
 
 }  // namespace ordeal::host

@@ -11,7 +11,7 @@ namespace {
 
 using Content = std::map<Bytes, Bytes, std::less<>>;
 
-class MapBelow : public Overlay::Below {
+class MapBelow : public StateCursor {
  public:
   MapBelow(const Content& content, const Bytes& first, const Bytes& last)
       : it_(content.lower_bound(first)), end_(last.empty() ? content.end() : content.lower_bound(last)) {}
@@ -19,6 +19,8 @@ class MapBelow : public Overlay::Below {
   [[nodiscard]] std::string_view key() const override { return it_->first; }
   [[nodiscard]] std::string_view value() const override { return it_->second; }
   void next() override { ++it_; }
+  void seek(std::string_view /*key*/) override { ADD_FAILURE() << "it stands at its range already"; }
+  [[nodiscard]] Status status() const override { return {}; }
 
  private:
   Content::const_iterator it_;
