@@ -1,8 +1,6 @@
 ordeal_library(faults
-  HEADERS catalog.h clock.h command.h cpu.h describe.h disk.h fault.h figures.h file_point.h gray.h kill.h members.h packets.h partition.h pause.h power.h
-          schedule.h targets.h transfer.h trigger.h
-          change.h client.h delete_pod.h memory.h messages.h remote_fault.h repetition.h shutdown.h traits.h
-  SOURCES catalog.cc clock.cc cpu.cc describe.cc disk.cc figures.cc file_point.cc gray.cc kill.cc members.cc packets.cc partition.cc pause.cc power.cc
-          schedule.cc targets.cc transfer.cc trigger.cc
-          change.cc client.cc delete_pod.cc fault.cc memory.cc messages.cc remote_fault.cc repetition.cc shutdown.cc traits.cc command.cc
+  HEADERS catalog.h change.h client.h command.h describe.h disk.h fault.h figures.h file_point.h members.h messages.h node_fault.h
+          packets.h partition.h remote_fault.h repetition.h schedule.h targets.h traits.h transfer.h trigger.h
+  SOURCES catalog.cc change.cc client.cc command.cc describe.cc disk.cc fault.cc figures.cc file_point.cc members.cc messages.cc node_fault.cc
+          packets.cc partition.cc remote_fault.cc repetition.cc schedule.cc targets.cc traits.cc transfer.cc trigger.cc
   DEPS ordeal::common)

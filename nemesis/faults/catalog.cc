@@ -2,21 +2,13 @@
 
 #include "nemesis/faults/change.h"
 #include "nemesis/faults/client.h"
-#include "nemesis/faults/clock.h"
-#include "nemesis/faults/cpu.h"
-#include "nemesis/faults/delete_pod.h"
 #include "nemesis/faults/disk.h"
-#include "nemesis/faults/gray.h"
-#include "nemesis/faults/kill.h"
 #include "nemesis/faults/members.h"
-#include "nemesis/faults/memory.h"
 #include "nemesis/faults/messages.h"
+#include "nemesis/faults/node_fault.h"
 #include "nemesis/faults/packets.h"
 #include "nemesis/faults/partition.h"
-#include "nemesis/faults/pause.h"
-#include "nemesis/faults/power.h"
 #include "nemesis/faults/remote_fault.h"
-#include "nemesis/faults/shutdown.h"
 #include "nemesis/faults/transfer.h"
 
 #include <fmt/format.h>
@@ -30,21 +22,21 @@ namespace {
 
 const std::array<const Fault*, kFaultKindCount>& all_faults() {
   static const Partition partition;
-  static const Kill kill;
-  static const Pause pause;
-  static const Power power;
-  static const Clock clock;
+  static const NodeFault kill = kill_policy();
+  static const NodeFault pause = pause_policy();
+  static const NodeFault power = power_policy();
+  static const NodeFault clock = clock_policy();
   static const Packets packets;
   static const Disk disk;
-  static const Cpu cpu;
-  static const Gray gray;
+  static const NodeFault cpu = cpu_policy();
+  static const NodeFault gray = gray_policy();
   static const Transfer transfer;
   static const Members members;
-  static const Shutdown shutdown;
-  static const MemoryQuota memory;
-  static const DeletePod delete_pod;
-  static const Request request;
-  static const Dns dns;
+  static const NodeFault shutdown = shutdown_policy();
+  static const NodeFault memory = memory_policy();
+  static const NodeFault delete_pod = delete_pod_policy();
+  static const Messages request(FaultKind::kRequest);
+  static const Messages dns(FaultKind::kDns);
   static const Change rollout(FaultKind::kRollout, ChangeFault::Action::kRollout);
   static const Change evict(FaultKind::kEvict, ChangeFault::Action::kEvict);
   static const Change scale(FaultKind::kScale, ChangeFault::Action::kScale);

@@ -1,6 +1,6 @@
 #include "nemesis/faults/client.h"
 
-#include "nemesis/faults/clock.h"
+#include "nemesis/faults/node_fault.h"
 #include "nemesis/faults/targets.h"
 
 #include <fmt/format.h>
@@ -38,7 +38,7 @@ Result<ClientFault> skew_client(ClientFault fault, FaultRequest request) {
   ClusterView one_node;
   one_node.nodes = {NodeId(1)};
   Rng unused(0);
-  const auto spec = Clock().choose(request, one_node, unused);
+  const auto spec = clock_policy().choose(request, one_node, unused);
   if (!spec.ok()) return spec.error();
   const auto& clock = std::get<ClockFault>(*spec);
   if (clock.strobe > Duration())

@@ -35,13 +35,9 @@ Duration figure_or(const Figures& figures, std::string_view key, Duration otherw
 
 Status check_figures(const Figures& figures, const std::vector<Figure>& known, std::string_view fault,
                      std::string_view shape) {
-  const auto takes = [&](const Figure& figure) {
-    return std::find(figure.shapes.begin(), figure.shapes.end(), shape) != figure.shapes.end();
-  };
+  const auto takes = [&](const Figure& figure) { return std::ranges::count(figure.shapes, shape) > 0; };
   for (const auto& [key, value] : figures) {
-    const auto figure =
-        std::find_if(known.begin(), known.end(),
-                     [&, name = std::string_view(key)](const Figure& f) { return f.key == name; });
+    const auto figure = std::ranges::find(known, key, &Figure::key);
     if (figure == known.end() || !takes(*figure)) {
       std::vector<std::string_view> allowed;
       for (const Figure& one : known) {

@@ -11,18 +11,31 @@
 namespace ordeal {
 namespace {
 
-/// A share of 0 shows that the mechanism alone changes nothing.
-std::vector<Figure> message_figures(const std::vector<std::string_view>& shapes) {
-  return {{kShareKey, false, shapes, 0, 1000},
-          {"calls", false, shapes, 1, UINT32_MAX},
-          {"delay", true, {"delay"}, microseconds(1).ns(), seconds(60).ns()}};
+bool has_only(std::string_view text, char first, char last) {
+  return std::ranges::all_of(text, [&](char c) { return c >= first && c <= last; });
 }
 
-Result<FaultSpec> choose_message_fault(const Fault& policy, const FaultRequest& request,
-                                       const ClusterView& cluster, Rng& rng) {
-  Result<RemoteFault> remote = choose_remote_fault(request, cluster, policy.shapes(), rng);
+}  // namespace
+
+std::vector<Figure> Messages::figures() const {
+  // A share of 0 shows that the mechanism alone changes nothing.
+  std::vector<Figure> figures = {{kShareKey, false, shapes(), 0, 1000},
+                                 {"calls", false, shapes(), 1, UINT32_MAX},
+                                 {"delay", true, {"delay"}, microseconds(1).ns(), seconds(60).ns()}};
+  if (kind_ == FaultKind::kRequest) figures.push_back({"status", false, {"status"}, 400, 599});
+  return figures;
+}
+
+Status Messages::check(const FaultRequest& request, std::uint32_t nodes) const {
+  if (kind_ == FaultKind::kRequest && request.to == kToPeers && nodes == 1)
+    return invalid_argument("to is peers, but there is only one node");
+  return check_node_fault(request, nodes, shapes());
+}
+
+Result<FaultSpec> Messages::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {
+  Result<RemoteFault> remote = choose_remote_fault(request, cluster, shapes(), rng);
   if (!remote.ok()) return remote.error();
-  MessageFault fault{policy.kind() == FaultKind::kDns, request.shape, request.messages};
+  MessageFault fault{kind_ == FaultKind::kDns, request.shape, request.messages};
   fault.share = percent_or(request.figures, 100);
   fault.calls_max =
       static_cast<std::uint64_t>(figure_or(request.figures, "calls", request.shape == "hold" ? 1 : 0));
@@ -33,40 +46,6 @@ Result<FaultSpec> choose_message_fault(const Fault& policy, const FaultRequest& 
   if (request.to.empty()) remote->to = fault.of_lookups ? kToResolver : "clients";
   remote->messages = std::move(fault);
   return FaultSpec(*std::move(remote));
-}
-
-bool has_only(std::string_view text, char first, char last) {
-  return std::ranges::all_of(text, [&](char c) { return c >= first && c <= last; });
-}
-
-}  // namespace
-
-std::vector<Figure> Request::figures() const {
-  std::vector<Figure> figures = message_figures(shapes());
-  figures.push_back({"status", false, {"status"}, 400, 599});
-  return figures;
-}
-
-Status Request::check(const FaultRequest& request, std::uint32_t nodes) const {
-  if (request.to == kToPeers && nodes == 1)
-    return invalid_argument("to is peers, but there is only one node");
-  return check_node_fault(request, nodes, shapes());
-}
-
-Result<FaultSpec> Request::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {
-  return choose_message_fault(*this, request, cluster, rng);
-}
-
-std::vector<Figure> Dns::figures() const {
-  return message_figures(shapes());
-}
-
-Status Dns::check(const FaultRequest& request, std::uint32_t nodes) const {
-  return check_node_fault(request, nodes, shapes());
-}
-
-Result<FaultSpec> Dns::choose(const FaultRequest& request, const ClusterView& cluster, Rng& rng) const {
-  return choose_message_fault(*this, request, cluster, rng);
 }
 
 Status check_message_keys(const FaultRequest& request) {

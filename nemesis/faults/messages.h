@@ -6,22 +6,19 @@
 
 namespace ordeal {
 
-class Request : public Fault {
+class Messages : public Fault {
  public:
-  [[nodiscard]] FaultKind kind() const override { return FaultKind::kRequest; }
-  [[nodiscard]] std::vector<Figure> figures() const override;
-  [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
-  [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
-                                         Rng& rng) const override;
-};
+  /// Requires: kRequest or kDns.
+  explicit Messages(FaultKind kind) : kind_(kind) {}
 
-class Dns : public Fault {
- public:
-  [[nodiscard]] FaultKind kind() const override { return FaultKind::kDns; }
+  [[nodiscard]] FaultKind kind() const override { return kind_; }
   [[nodiscard]] std::vector<Figure> figures() const override;
   [[nodiscard]] Status check(const FaultRequest& request, std::uint32_t nodes) const override;
   [[nodiscard]] Result<FaultSpec> choose(const FaultRequest& request, const ClusterView& cluster,
                                          Rng& rng) const override;
+
+ private:
+  FaultKind kind_;
 };
 
 /// Whether the request's kind and shape take its MessageKeys, and whether those can match anything.

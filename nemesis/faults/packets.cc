@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace ordeal {
 namespace {
@@ -16,7 +17,7 @@ bool names_links(std::string_view target) {
 }
 
 Result<std::vector<Cut>> parse_links(std::string_view target, std::uint32_t nodes) {
-  std::vector<Cut> links;
+  std::set<Cut> links;
   for (std::size_t begin = 0; begin <= target.size();) {
     const std::size_t end = std::min(target.find(',', begin), target.size());
     const std::string_view pair = target.substr(begin, end - begin);
@@ -29,22 +30,10 @@ Result<std::vector<Cut>> parse_links(std::string_view target, std::uint32_t node
     if (std::max(link.from, link.to).value() > nodes)
       return invalid_argument(
           fmt::format("target '{}' contains {}, but the nodes are n1 to n{}", target, pair, nodes));
-    links.push_back(link);
+    links.insert(link);
     begin = end + 1;
   }
-  return links;
-}
-
-std::vector<Cut> links_of(const std::vector<NodeId>& nodes, const ClusterView& cluster) {
-  std::vector<Cut> links;
-  for (const NodeId node : nodes) {
-    for (const NodeId other : cluster.nodes) {
-      if (other == node) continue;
-      links.push_back({node, other});
-      links.push_back({other, node});
-    }
-  }
-  return links;
+  return std::vector(links.begin(), links.end());
 }
 
 /// What the shape does to a link.
@@ -73,6 +62,18 @@ PacketFault weather(const FaultRequest& request) {
 }
 
 }  // namespace
+
+std::vector<Cut> links_to_peers(const std::vector<NodeId>& nodes, const ClusterView& cluster,
+                                bool both_ways) {
+  std::set<Cut> links;
+  for (const NodeId node : nodes) {
+    for (const NodeId peer : without(cluster.nodes, {node})) {
+      links.insert({node, peer});
+      if (both_ways) links.insert({peer, node});
+    }
+  }
+  return {links.begin(), links.end()};
+}
 
 std::vector<Figure> Packets::figures() const {
   const std::int64_t longest = seconds(60).ns();
@@ -106,10 +107,8 @@ Result<FaultSpec> Packets::choose(const FaultRequest& request, const ClusterView
   } else {
     auto nodes = choose_nodes(request, cluster, shapes(), rng);
     if (!nodes.ok()) return nodes.error();
-    fault.links = links_of(*nodes, cluster);
+    fault.links = links_to_peers(*nodes, cluster, /*both_ways=*/true);
   }
-  std::sort(fault.links.begin(), fault.links.end());
-  fault.links.erase(std::unique(fault.links.begin(), fault.links.end()), fault.links.end());
   return FaultSpec(std::move(fault));
 }
 

@@ -14,6 +14,10 @@
 
 namespace ordeal {
 
+/// The links from these nodes to all others, sorted. With `both_ways`, also those back.
+[[nodiscard]] std::vector<Cut> links_to_peers(const std::vector<NodeId>& nodes, const ClusterView& cluster,
+                                              bool both_ways);
+
 class Packets : public Fault {
  public:
   [[nodiscard]] FaultKind kind() const override { return FaultKind::kPackets; }

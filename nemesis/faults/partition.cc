@@ -113,10 +113,8 @@ const std::vector<Shape>& all_shapes() {
 }
 
 const Shape* find_shape(std::string_view name) {
-  for (const Shape& shape : all_shapes()) {
-    if (shape.name == name) return &shape;
-  }
-  return nullptr;
+  const auto found = std::ranges::find(all_shapes(), name, &Shape::name);
+  return found == all_shapes().end() ? nullptr : &*found;
 }
 
 std::string_view shape_of(const FaultRequest& request) {

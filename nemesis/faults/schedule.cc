@@ -11,13 +11,14 @@ namespace {
 
 /// The next card of a deck that is shuffled anew when it is used up.
 template <class Card>
-void deal(std::vector<Card>& left, const std::vector<Card>& all, Rng& rng, Card& card) {
+Card deal(std::vector<Card>& left, const std::vector<Card>& all, Rng& rng) {
   if (left.empty()) {
     left = all;
     rng.shuffle(left);
   }
-  card = std::move(left.back());
+  Card card = std::move(left.back());
   left.pop_back();
+  return card;
 }
 
 Duration between(Duration low, Duration high, Rng& rng) {
@@ -193,24 +194,15 @@ void FaultSchedule::draw(Duration from) {
 }
 
 FaultRequest FaultSchedule::draw_request() {
-  if (!random_->deck.empty()) {
-    FaultRequest card;
-    deal(deck_left_, random_->deck, rng_, card);
-    return card;
-  }
-  std::string kind;
-  deal(kinds_left_, random_->kinds, rng_, kind);
+  if (!random_->deck.empty()) return deal(deck_left_, random_->deck, rng_);
+  const std::string kind = deal(kinds_left_, random_->kinds, rng_);
   std::vector<FaultRequest> fitting = fitting_requests(*random_, kind, nodes_);
   ORDEAL_CHECK(!fitting.empty());
   if (fault_traits(kind).kind == FaultKind::kPartition) {
-    const auto has = [&](const std::string& shape) {
-      return std::any_of(fitting.begin(), fitting.end(),
-                         [&](const auto& request) { return request.shape == shape; });
-    };
     std::string shape;
     do {
-      deal(shapes_left_, random_->shapes, rng_, shape);
-    } while (!has(shape));
+      shape = deal(shapes_left_, random_->shapes, rng_);
+    } while (std::ranges::count(fitting, shape, &FaultRequest::shape) == 0);
     std::erase_if(fitting, [&](const auto& request) { return request.shape != shape; });
   }
   FaultRequest request = rng_.pick(fitting);

@@ -1,7 +1,6 @@
-#include "nemesis/faults/kill.h"
+#include "nemesis/faults/node_fault.h"
 
 #include "nemesis/faults/catalog.h"
-#include "nemesis/faults/pause.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -17,31 +16,33 @@ ClusterView five_nodes(std::vector<NodeId> down = {}) {
 
 TEST(Kill, MayStrikeAMajorityOrAll) {
   Rng rng(1);
-  EXPECT_EQ(std::get<KillFault>(*Kill().choose({"kill", "", "majority"}, five_nodes(), rng)).nodes.size(),
-            3U);
-  EXPECT_EQ(std::get<KillFault>(*Kill().choose({"kill", "", "all"}, five_nodes(), rng)).nodes.size(), 5U);
+  EXPECT_EQ(
+      std::get<KillFault>(*kill_policy().choose({"kill", "", "majority"}, five_nodes(), rng)).nodes.size(),
+      3U);
+  EXPECT_EQ(std::get<KillFault>(*kill_policy().choose({"kill", "", "all"}, five_nodes(), rng)).nodes.size(),
+            5U);
 }
 
 TEST(Kill, StrikesOneNodeWhenNoTargetIsGiven) {
   Rng rng(1);
-  EXPECT_EQ(std::get<KillFault>(*Kill().choose({"kill", "", ""}, five_nodes(), rng)).nodes.size(), 1U);
+  EXPECT_EQ(std::get<KillFault>(*kill_policy().choose({"kill", "", ""}, five_nodes(), rng)).nodes.size(), 1U);
 }
 
 TEST(Kill, LeavesThoseThatAreDownAlone) {
   Rng rng(1);
-  const auto spec = Kill().choose({"kill", "", "all"}, five_nodes({NodeId(2), NodeId(3)}), rng);
+  const auto spec = kill_policy().choose({"kill", "", "all"}, five_nodes({NodeId(2), NodeId(3)}), rng);
   EXPECT_THAT(std::get<KillFault>(*spec).nodes, ElementsAre(NodeId(1), NodeId(4), NodeId(5)));
 }
 
 TEST(Pause, StrikesTheLeader) {
   Rng rng(1);
-  EXPECT_THAT(std::get<PauseFault>(*Pause().choose({"pause", "", "leader"}, five_nodes(), rng)).nodes,
+  EXPECT_THAT(std::get<PauseFault>(*pause_policy().choose({"pause", "", "leader"}, five_nodes(), rng)).nodes,
               ElementsAre(NodeId(4)));
 }
 
 TEST(KillAndPause, TakeNoShape) {
-  EXPECT_EQ(Kill().check({"kill", "halves", "one"}, 5).error().message, "kill takes no shape");
-  EXPECT_EQ(Pause().check({"pause", "halves", "one"}, 5).error().message, "pause takes no shape");
+  EXPECT_EQ(kill_policy().check({"kill", "halves", "one"}, 5).error().message, "kill takes no shape");
+  EXPECT_EQ(pause_policy().check({"pause", "halves", "one"}, 5).error().message, "pause takes no shape");
 }
 
 TEST(FaultCatalog, FindsEveryFaultByItsName) {
