@@ -18,68 +18,43 @@ namespace json = boost::json;
 
 constexpr std::int64_t kNonceMax = std::numeric_limits<std::int64_t>::max();
 
-json::string_view view(std::string_view text) {
-  return {text.data(), text.size()};
+std::uint64_t read_nonce(JsonObject& object) {
+  return static_cast<std::uint64_t>(object.integer("nonce", 0, kNonceMax));
 }
 
-Result<ProbeRequest> read_emit(JsonObject& object) {
-  const auto nonce = object.integer("nonce", 0, kNonceMax);
-  if (!nonce) return nonce.error();
-  const auto count = object.integer_or("count", 1, kProbeCountMax, 20);
-  if (!count) return count.error();
-  const auto padding = object.integer_or("padding", 0, kPaddingMax, 0);
-  if (!padding) return padding.error();
-  return ProbeRequest(EmitProbe{static_cast<std::uint64_t>(*nonce), static_cast<std::uint32_t>(*count),
-                                static_cast<std::uint32_t>(*padding)});
+std::uint32_t read_count(JsonObject& object, std::int64_t most) {
+  return static_cast<std::uint32_t>(object.integer_or("count", 1, most, 20));
 }
 
-Result<ProbeRequest> read_collect(JsonObject& object, const std::set<NodeId>& others) {
-  const auto nonce = object.integer("nonce", 0, kNonceMax);
-  if (!nonce) return nonce.error();
-  const auto count = object.integer_or("count", 1, kProbeCountMax, 20);
-  if (!count) return count.error();
-  const auto timeout = object.integer_or("timeout_ms", 0, kProbeTimeoutMsMax, 0);
-  if (!timeout) return timeout.error();
-  const auto settle = object.integer_or("settle_ms", 0, kProbeTimeoutMsMax, 0);
-  if (!settle) return settle.error();
-  Expectation expectation{others, static_cast<std::uint32_t>(*count), milliseconds(*timeout),
-                          milliseconds(*settle)};
-  if (object.has("expect_from")) {
-    const auto from = read_nodes(object, "expect_from", others);
-    if (!from) return from.error();
-    expectation.from = *from;
+ProbeRequest read_probe(JsonObject& object, const std::set<NodeId>& others) {
+  const std::string kind = object.text("kind");
+  if (kind == "emit")
+    return EmitProbe{read_nonce(object), read_count(object, kProbeCountMax),
+                     static_cast<std::uint32_t>(object.integer_or("padding", 0, kPaddingMax, 0))};
+  if (kind == "reach")
+    return ReachProbe{read_count(object, kReachCountMax),
+                      milliseconds(object.integer_or("timeout_ms", 1, kProbeTimeoutMsMax, 400))};
+  if (kind == "collect") {
+    CollectProbe probe{read_nonce(object),
+                       {others, read_count(object, kProbeCountMax),
+                        milliseconds(object.integer_or("timeout_ms", 0, kProbeTimeoutMsMax, 0)),
+                        milliseconds(object.integer_or("settle_ms", 0, kProbeTimeoutMsMax, 0))}};
+    if (object.has("expect_from")) probe.expectation.from = read_nodes(object, "expect_from", others);
+    return probe;
   }
-  return ProbeRequest(CollectProbe{static_cast<std::uint64_t>(*nonce), std::move(expectation)});
+  if (kind != "process")
+    object.refuse(fmt::format("kind must be reach, emit, collect or process, not {}", kind));
+  return ProcessProbe{};
 }
 
-Result<ProbeRequest> read_reach(JsonObject& object) {
-  const auto count = object.integer_or("count", 1, kReachCountMax, 20);
-  if (!count) return count.error();
-  const auto timeout = object.integer_or("timeout_ms", 1, kProbeTimeoutMsMax, 400);
-  if (!timeout) return timeout.error();
-  return ProbeRequest(ReachProbe{static_cast<std::uint32_t>(*count), milliseconds(*timeout)});
-}
-
-Result<ProbeRequest> read_probe(JsonObject& object, const std::set<NodeId>& others) {
-  const auto kind = object.text("kind");
-  if (!kind) return kind.error();
-  if (*kind == "emit") return read_emit(object);
-  if (*kind == "collect") return read_collect(object, others);
-  if (*kind == "reach") return read_reach(object);
-  if (*kind == "process") return ProbeRequest(ProcessProbe{});
-  return invalid_argument(fmt::format("kind must be reach, emit, collect or process, not {}", *kind));
-}
-
-Result<Duration> read_lease(JsonObject& object) {
-  const auto ttl = object.integer("ttl_ms", kLeaseMsMin, kLeaseMsMax);
-  if (!ttl) return ttl.error();
-  return milliseconds(*ttl);
+Duration read_lease(JsonObject& object) {
+  return milliseconds(object.integer("ttl_ms", kLeaseMsMin, kLeaseMsMax));
 }
 
 json::object to_json(const FaultAnswer& answer) {
   json::object object{{"fault", answer.fault}};
   if (!answer.kind.empty()) object["kind"] = answer.kind;
-  object["state"] = view(to_text(answer.state));
+  object["state"] = to_text(answer.state);
   object["asked_ns"] = answer.asked.ns();
   object["done_ns"] = answer.done.ns();
   return object;
@@ -104,36 +79,23 @@ bool is_fault_id(std::string_view text) {
 }
 
 Result<PutRequest> parse_put(std::string_view body, const Mechanisms& mechanisms) {
-  auto object = JsonObject::parse(body);
-  if (!object) return object.error();
-  const auto kind = object->text("kind");
-  if (!kind) return kind.error();
-  const Mechanism* mechanism = find_mechanism(mechanisms, *kind);
-  if (mechanism == nullptr) return check_kind(mechanisms, *kind).error();
-  const auto lease = read_lease(*object);
-  if (!lease) return lease.error();
-  auto members = mechanism->read(*kind, *object);
-  if (!members) return members.error();
-  if (Status finished = object->finish(); !finished) return finished.error();
-  return PutRequest{{*kind, std::move(*members)}, *lease};
+  JsonObject object = JsonObject::parse(body);
+  const std::string kind = object.text("kind");
+  if (!object.status()) return object.status().error();
+  const Mechanism* mechanism = find_mechanism(mechanisms, kind);
+  if (mechanism == nullptr) return check_kind(mechanisms, kind).error();
+  const Duration lease = read_lease(object);
+  return object.finish(PutRequest{{kind, mechanism->read(kind, object)}, lease});
 }
 
 Result<Duration> parse_lease(std::string_view body) {
-  auto object = JsonObject::parse(body);
-  if (!object) return object.error();
-  const auto lease = read_lease(*object);
-  if (!lease) return lease.error();
-  if (Status finished = object->finish(); !finished) return finished.error();
-  return *lease;
+  JsonObject object = JsonObject::parse(body);
+  return object.finish(read_lease(object));
 }
 
 Result<ProbeRequest> parse_probe(std::string_view body, const std::set<NodeId>& others) {
-  auto object = JsonObject::parse(body);
-  if (!object) return object.error();
-  auto request = read_probe(*object, others);
-  if (!request) return request.error();
-  if (Status finished = object->finish(); !finished) return finished.error();
-  return request;
+  JsonObject object = JsonObject::parse(body);
+  return object.finish(read_probe(object, others));
 }
 
 std::string answer_body(const FaultAnswer& answer) {
@@ -171,14 +133,13 @@ std::string arrivals_body(std::string_view kind, const Arrivals& arrivals, std::
     if (sent) peer["sent"] = *sent;
     peers[member_name(node)] = std::move(peer);
   }
-  json::object body{{view(kind), std::move(peers)}, {"complete", complete}};
+  json::object body{{kind, std::move(peers)}, {"complete", complete}};
   if (!timings.empty()) body["timings"] = std::move(timings);
   return json::serialize(body);
 }
 
 std::string error_body(std::string_view code, std::string_view message) {
-  return json::serialize(
-      json::object{{"error", json::object{{"code", view(code)}, {"message", view(message)}}}});
+  return json::serialize(json::object{{"error", json::object{{"code", code}, {"message", message}}}});
 }
 
 }  // namespace ordeal::agent

@@ -195,8 +195,7 @@ Status Capabilities::file_calls() const {
 }
 
 const Capability& Capabilities::at(std::string_view name) const {
-  const auto found =
-      std::find_if(all.begin(), all.end(), [&](const Capability& c) { return c.name == name; });
+  const auto found = std::ranges::find(all, name, &Capability::name);
   ORDEAL_CHECK(found != all.end());
   return *found;
 }

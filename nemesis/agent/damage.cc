@@ -6,6 +6,8 @@
 #include <unistd.h>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <boost/json/value_from.hpp>
+#include <boost/json/value_to.hpp>
 
 #include <algorithm>
 #include <cerrno>
@@ -27,15 +29,13 @@ bool has_shape(const WantedFault& fault, const char* shape) {
 }
 
 /// Each place is "OFFSET FINGERPRINT FILE".
-Result<std::vector<BitPlace>> parse_bit_places(JsonObject& note) {
-  const auto texts = note.texts("bits");
-  if (!texts) return texts.error();
+std::vector<BitPlace> parse_bit_places(JsonObject& note) {
   std::vector<BitPlace> places;
-  for (const std::string& text : *texts) {
+  for (const std::string& text : note.texts("bits")) {
     std::istringstream words(text);
     BitPlace& place = places.emplace_back();
     words >> place.offset >> place.fingerprint;
-    if (words.get() != ' ' || place.offset < 0) return invalid_argument("invalid place of a flipped bit");
+    if (words.get() != ' ' || place.offset < 0) note.refuse("invalid place of a flipped bit");
     std::getline(words, place.file, '\0');
   }
   return places;
@@ -54,27 +54,19 @@ Status sync_with_folders(const std::vector<std::string>& files) {
 
 }  // namespace
 
-Result<boost::json::object> Damage::read(std::string_view kind, JsonObject& body) const {
+boost::json::object Damage::read(std::string_view kind, JsonObject& body) const {
   const auto files = body.has("files") ? body.texts("files") : std::vector<std::string>();
-  if (!files) return files.error();
-  boost::json::object members{{"files", boost::json::array(files->begin(), files->end())}};
+  boost::json::object members{{"files", boost::json::value_from(files)}};
   if (kind == "flip") {
-    const auto bits = body.integer_or("bits", 1, kBitsMax, 1);
-    if (!bits) return bits.error();
-    const auto lasting = body.flag_or("lasting", false);
-    if (!lasting) return lasting.error();
-    members["bits"] = *bits;
-    members["lasting"] = *lasting;
+    members["bits"] = body.integer_or("bits", 1, kBitsMax, 1);
+    members["lasting"] = body.flag("lasting");
     return members;
   }
-  const auto shape = body.text("shape");
-  if (!shape) return shape.error();
-  if (*shape != "truncate" && *shape != "restore" && *shape != "delete")
-    return invalid_argument("shape must be truncate, restore or delete");
-  const auto bytes = body.integer_or("bytes", 0, INT64_MAX, 0);
-  if (!bytes) return bytes.error();
-  members["shape"] = *shape;
-  members["bytes"] = *bytes;
+  const std::string shape = body.text("shape");
+  if (shape != "truncate" && shape != "restore" && shape != "delete")
+    body.refuse("shape must be truncate, restore or delete");
+  members["shape"] = shape;
+  members["bytes"] = body.integer_or("bytes", 0, INT64_MAX, 0);
   return members;
 }
 
@@ -145,10 +137,8 @@ Status Damage::while_down(const Guard& guard, const std::function<Status()>& dam
 }
 
 Status Damage::choose() {
-  std::vector<std::string> patterns;
-  for (const boost::json::value& pattern : struck_->fault.body.members.at("files").get_array())
-    patterns.emplace_back(pattern.get_string());
-  auto files = choose_files(folder_, patterns);
+  auto files = choose_files(
+      folder_, boost::json::value_to<std::vector<std::string>>(struck_->fault.body.members.at("files")));
   if (!files) return files.error();
   struck_->files = *std::move(files);
   return {};
@@ -219,27 +209,27 @@ Result<std::map<std::string, FaultSeen>> Damage::observe() {
 
 Status Damage::undo(std::string_view what) const {
   if (what.empty()) return {};
-  auto object = JsonObject::parse(what);
-  if (!object) return object.error();
-  const auto bits = parse_bit_places(*object);
-  const auto down = object->flag_or("down", false);
-  const auto found_down = object->integer_or("found_down", 0, INT64_MAX, 0);
-  if (!bits || !down || !found_down) return invalid_argument("invalid undo record for damaged files");
+  JsonObject object = JsonObject::parse(what);
+  if (!object.status()) return object.status();
+  const std::vector<BitPlace> bits = parse_bit_places(object);
+  const bool down = object.flag("down");
+  const std::int64_t found_down = object.integer_or("found_down", 0, INT64_MAX, 0);
+  if (!object.status()) return invalid_argument("invalid undo record for damaged files");
   const auto replica = replica_.find_replica();
-  if (replica && *down) {  // The agent may have died in the middle of the kill.
+  if (replica && down) {  // The agent may have died in the middle of the kill.
     if (Status resumed = replica_.resume(*replica); !resumed) return resumed;
   }
-  if (replica && std::ranges::any_of(*bits, is_flipped)) {
+  if (replica && std::ranges::any_of(bits, is_flipped)) {
     if (Status killed = replica_.kill(*replica); !killed) return killed;
   }
-  for (auto place = bits->rbegin(); place != bits->rend(); ++place) {
+  for (auto place = bits.rbegin(); place != bits.rend(); ++place) {
     if (Status restored = set_flipped(*place, false); !restored) return restored;
   }
   // A replica that another fault has ended stays down, and so does one that has stopped at lasting damage.
   const auto seen = replica_.observe();
   const bool may_recover =
-      !bits->empty() && seen && seen->exited && static_cast<std::int64_t>(seen->incarnation) != *found_down;
-  return (replica && !bits->empty()) || *down || may_recover ? replica_.start() : Status();
+      !bits.empty() && seen && seen->exited && static_cast<std::int64_t>(seen->incarnation) != found_down;
+  return (replica && !bits.empty()) || down || may_recover ? replica_.start() : Status();
 }
 
 }  // namespace ordeal::agent

@@ -23,7 +23,7 @@ class Damage : public Mechanism {
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
     return {{"flip", {}, possible_}, {"damage", {}, possible_}};
   }
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override;
   [[nodiscard]] Status check(const WantedFault&, const std::vector<WantedFault>&) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;

@@ -40,22 +40,12 @@ std::set<pid_t> forking_parents(const std::vector<ProcessRef>& family) {
   return parents;
 }
 
-/// It waits for the listener, and a signal that cannot end the wait is pending. So it stops when the call
-/// returns.
-bool is_held(pid_t thread) {
-  const auto waits_in = read_small_file(fmt::format("/proc/{}/wchan", thread));
-  return waits_in && waits_in->find("seccomp") != std::string::npos;
-}
-
 bool all_stopped(const std::vector<ProcessRef>& family) {
   const std::set<pid_t> forking = forking_parents(family);
   return std::ranges::all_of(family, [&](const ProcessRef& process) {
     const std::string_view still = forking.contains(process.pid) ? "TtZXD" : "TtZX";
-    return std::ranges::all_of(threads_of(process.pid), [&](pid_t thread) {
-      const auto stat = read_thread_stat(thread);
-      return !stat || still.find(stat->state) != std::string_view::npos ||
-             (stat->state == 'D' && is_held(thread));
-    });
+    return std::ranges::all_of(thread_states(process.pid),
+                               [&](char state) { return still.find(state) != std::string_view::npos; });
   });
 }
 
@@ -63,8 +53,7 @@ bool all_stopped(const std::vector<ProcessRef>& family) {
 Status signal_each(const std::vector<ProcessRef>& processes, int signal) {
   Status first;
   for (const ProcessRef& process : processes) {
-    Status sent = send_signal(process, signal);
-    if (first.ok() && !sent.ok() && sent.error().code != ErrorCode::kNotFound) first = std::move(sent);
+    if (Status sent = signal_if_there(process, signal); first.ok()) first = std::move(sent);
   }
   return first;
 }

@@ -29,21 +29,14 @@ namespace http = beast::http;
 using asio::ip::tcp;
 using beast::error_code;
 
+constexpr std::uint32_t kHeaderSizeMax = 8 * 1024;
+constexpr std::uint64_t kBodySizeMax = 64 * 1024;
+constexpr std::size_t kSessionsMax = 64;    ///< more are closed at once
+constexpr Duration kIdleMax = seconds(60);  ///< between requests
+constexpr Duration kReadMax = seconds(10);  ///< for the body, once the header is there
 constexpr std::size_t kReadSize = 4096;
 constexpr Duration kDrainMax = seconds(2);
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
-
-struct Shared {
-  std::string token;
-  std::optional<std::string> open_target;
-  HttpServer::Handler handler;
-  HttpLimits limits;
-  std::atomic<std::size_t> connections = 0;  // A reply on the worker thread may be the last to hold one.
-};
-
-std::string_view to_std(beast::string_view text) {
-  return {text.data(), text.size()};
-}
 
 /// `known`: the token, or its digest. The digest may be public, so it does not count as the token.
 bool is_token(std::string_view given, const std::string& known) {
@@ -54,18 +47,15 @@ bool is_token(std::string_view given, const std::string& known) {
 bool is_authorized(const http::fields& header, const std::string& token) {
   // The proxy of a Kubernetes API server keeps Authorization for itself.
   if (const auto own = header.find("X-Ordeal-Token"); own != header.end())
-    return is_token(to_std(own->value()), token);
+    return is_token(own->value(), token);
   constexpr std::string_view kScheme = "Bearer ";
-  const std::string_view given = to_std(header[http::field::authorization]);
+  const std::string_view given = header[http::field::authorization];
   return given.size() > kScheme.size() && beast::iequals(given.substr(0, kScheme.size()), kScheme) &&
          is_token(given.substr(kScheme.size()), token);
 }
 
 HttpResponse refusal(int status, std::string_view code, std::string_view message) {
-  HttpResponse response;
-  response.status = status;
-  response.body = error_body(code, message);
-  return response;
+  return {status, error_body(code, message)};
 }
 
 /// The part of a target that names something here: a client may write "http://HOST/faults", too (RFC 9112
@@ -83,8 +73,35 @@ bool names_one_host(const http::request_header<>& header) {
   return hosts == 1 || (hosts == 0 && header.version() < 11);
 }
 
+Result<tcp::endpoint> parse_endpoint(const std::string& text) {
+  const Error wrong{ErrorCode::kInvalidArgument,
+                    fmt::format("'{}' is not IP:PORT, such as 10.0.0.1:7000", text)};
+  const std::size_t colon = text.rfind(':');
+  if (colon == std::string::npos) return wrong;
+  std::string host = text.substr(0, colon);
+  if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
+  const auto port = to_number<std::uint16_t>(text.substr(colon + 1));
+  error_code error;
+  const auto address = asio::ip::make_address(host, error);
+  if (error || !port) return wrong;
+  return tcp::endpoint(address, *port);
+}
+
+}  // namespace
+
+struct HttpServer::Shared {
+  Shared(asio::io_context& io, std::string its_token, Handler its_handler)
+      : acceptor(io), token(std::move(its_token)), handler(std::move(its_handler)) {}
+
+  tcp::acceptor acceptor;
+  std::string token;
+  Handler handler;
+  std::optional<std::string> open_target;
+  std::atomic<std::size_t> connections = 0;  // A reply on the worker thread may be the last to hold one.
+};
+
 /// One connection. Lives as long as an operation on it is pending.
-class Session : public std::enable_shared_from_this<Session> {
+class HttpServer::Session : public std::enable_shared_from_this<Session> {
  public:
   Session(tcp::socket socket, std::shared_ptr<Shared> shared)
       : stream_(std::move(socket)), shared_(std::move(shared)) {
@@ -94,6 +111,18 @@ class Session : public std::enable_shared_from_this<Session> {
   Session& operator=(const Session&) = delete;
   ~Session() { --shared_->connections; }
 
+  /// Gives each new connection a session, until the server is gone.
+  static void accept(const std::shared_ptr<Shared>& shared) {
+    shared->acceptor.async_accept([shared](error_code error, tcp::socket socket) {
+      if (error == asio::error::operation_aborted) return;
+      if (!error && shared->connections < kSessionsMax) {
+        socket.set_option(tcp::no_delay(true), error);  // Ignored: only slower without
+        std::make_shared<Session>(std::move(socket), shared)->read_request();
+      }
+      accept(shared);
+    });
+  }
+
   /// Waits for the first bytes of a request. Empty lines before it are what some clients leave behind a body
   /// (RFC 9112 2.2).
   void read_request() {
@@ -101,7 +130,7 @@ class Session : public std::enable_shared_from_this<Session> {
     const std::string_view text(static_cast<const char*>(data.data()), data.size());
     buffer_.consume(std::min(text.find_first_not_of("\r\n"), text.size()));
     if (buffer_.size() > 0) return read_header();
-    stream_.expires_after(to_chrono(shared_->limits.idle_max));
+    stream_.expires_after(to_chrono(kIdleMax));
     stream_.async_read_some(buffer_.prepare(kReadSize),
                             [self = shared_from_this()](error_code error, std::size_t size) {
                               if (error) return;
@@ -113,9 +142,9 @@ class Session : public std::enable_shared_from_this<Session> {
  private:
   void read_header() {
     parser_.emplace();
-    parser_->header_limit(shared_->limits.header_size_max);
-    parser_->body_limit(shared_->limits.body_size_max);
-    stream_.expires_after(to_chrono(shared_->limits.idle_max));
+    parser_->header_limit(kHeaderSizeMax);
+    parser_->body_limit(kBodySizeMax);
+    stream_.expires_after(to_chrono(kIdleMax));
     http::async_read_header(
         stream_, buffer_, *parser_,
         [self = shared_from_this()](error_code error, std::size_t) { self->on_header(error); });
@@ -125,8 +154,8 @@ class Session : public std::enable_shared_from_this<Session> {
     head_ = parser_->get().method() == http::verb::head;
     // A body that is announced too large is an error of the header; who asks still comes first.
     if (error && error != http::error::body_limit) return refuse(error);
-    const bool open =
-        parser_->get().method() == http::verb::get && shared_->open_target == to_std(parser_->get().target());
+    const bool open = parser_->get().method() == http::verb::get &&
+                      shared_->open_target == std::string_view(parser_->get().target());
     if (!open && !is_authorized(parser_->get(), shared_->token))
       return close_with(
           refusal(401, "unauthorized", "send the header Authorization: Bearer TOKEN with the agent's token"));
@@ -136,7 +165,7 @@ class Session : public std::enable_shared_from_this<Session> {
       return close_with(refusal(400, "bad_request", "the only supported Transfer-Encoding is chunked"));
     if (!names_one_host(parser_->get()))
       return close_with(refusal(400, "bad_request", "send one Host header"));
-    stream_.expires_after(to_chrono(shared_->limits.read_max));
+    stream_.expires_after(to_chrono(kReadMax));
     const bool waits =
         parser_->get().version() == 11 && beast::iequals(parser_->get()[http::field::expect], "100-continue");
     if (!waits) return read_body();
@@ -159,8 +188,8 @@ class Session : public std::enable_shared_from_this<Session> {
     const auto& message = parser_->get();
     keep_alive_ = message.keep_alive();
     // What HEAD asks for is answered like GET; write() leaves the body out.
-    HttpRequest request{head_ ? "GET" : std::string(to_std(message.method_string())),
-                        origin_form(to_std(message.target())), message.body()};
+    HttpRequest request{head_ ? "GET" : std::string(message.method_string()), origin_form(message.target()),
+                        message.body()};
     // Ignored: if the connection has ended, nobody reads the answer.
     request.caller = stream_.socket().remote_endpoint(error).address().to_string();
     shared_->handler(std::move(request), [self = shared_from_this()](HttpResponse response) {
@@ -172,12 +201,11 @@ class Session : public std::enable_shared_from_this<Session> {
   /// Answers what is no request, where an answer can help, and closes.
   void refuse(error_code error) {
     if (error == http::error::body_limit)
-      return close_with(refusal(
-          413, "too_large", fmt::format("the body must be at most {} bytes", shared_->limits.body_size_max)));
-    if (error == http::error::header_limit)
       return close_with(
-          refusal(431, "header_too_large",
-                  fmt::format("the header must be at most {} bytes", shared_->limits.header_size_max)));
+          refusal(413, "too_large", fmt::format("the body must be at most {} bytes", kBodySizeMax)));
+    if (error == http::error::header_limit)
+      return close_with(refusal(431, "header_too_large",
+                                fmt::format("the header must be at most {} bytes", kHeaderSizeMax)));
     if (error == beast::error::timeout || error == http::error::end_of_stream ||
         error.category() != make_error_code(http::error::bad_method).category())
       return;
@@ -198,7 +226,7 @@ class Session : public std::enable_shared_from_this<Session> {
     response_->body() = std::move(response.body);
     response_->prepare_payload();
     serializer_.emplace(*response_);
-    stream_.expires_after(to_chrono(shared_->limits.read_max));
+    stream_.expires_after(to_chrono(kReadMax));
     const auto written = [self = shared_from_this()](error_code error, std::size_t) {
       self->on_written(error);
     };
@@ -233,87 +261,39 @@ class Session : public std::enable_shared_from_this<Session> {
   bool head_ = false;  ///< the request is a HEAD: its answer has no body
 };
 
-Result<tcp::endpoint> parse_endpoint(const std::string& text) {
-  const Error wrong{ErrorCode::kInvalidArgument,
-                    fmt::format("'{}' is not IP:PORT, such as 10.0.0.1:7000", text)};
-  const std::size_t colon = text.rfind(':');
-  if (colon == std::string::npos) return wrong;
-  std::string host = text.substr(0, colon);
-  if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
-  const auto port = to_number<std::uint16_t>(text.substr(colon + 1));
-  error_code error;
-  const auto address = asio::ip::make_address(host, error);
-  if (error || !port) return wrong;
-  return tcp::endpoint(address, *port);
-}
+HttpServer::HttpServer(asio::io_context& io, std::string token, Handler handler)
+    : shared_(std::make_shared<Shared>(io, std::move(token), std::move(handler))) {}
 
-}  // namespace
-
-class HttpServer::Impl : public std::enable_shared_from_this<Impl> {
- public:
-  Impl(asio::io_context& io, std::string token, Handler handler, HttpLimits limits) : acceptor_(io) {
-    shared_->token = std::move(token);
-    shared_->handler = std::move(handler);
-    shared_->limits = limits;
-  }
-
-  void open_to_all(std::string target) { shared_->open_target = std::move(target); }
-
-  Status listen(const std::string& address) {
-    const auto endpoint = parse_endpoint(address);
-    if (!endpoint) return endpoint.error();
-    error_code error;
-    acceptor_.open(endpoint->protocol(), error);
-    if (!error) acceptor_.set_option(asio::socket_base::reuse_address(true), error);
-    if (!error) acceptor_.bind(*endpoint, error);
-    if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
-    if (error)
-      return Error{ErrorCode::kResourceExhausted,
-                   fmt::format("cannot listen on {}: {}. Free the port, or choose another with --listen",
-                               address, error.message())};
-    return {};
-  }
-
-  [[nodiscard]] std::uint16_t port() const { return acceptor_.local_endpoint().port(); }
-
-  void accept() {
-    acceptor_.async_accept([self = shared_from_this()](error_code error, tcp::socket socket) {
-      if (error == asio::error::operation_aborted) return;
-      if (!error && self->shared_->connections < self->shared_->limits.connections_max) {
-        socket.set_option(tcp::no_delay(true), error);  // Ignored: only slower without
-        std::make_shared<Session>(std::move(socket), self->shared_)->read_request();
-      }
-      self->accept();
-    });
-  }
-
-  void close() {
-    error_code error;
-    acceptor_.close(error);  // Ignored: it is not used again
-  }
-
- private:
-  tcp::acceptor acceptor_;
-  std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
-};
-
-HttpServer::HttpServer(asio::io_context& io, std::string token, Handler handler, HttpLimits limits)
-    : impl_(std::make_shared<Impl>(io, std::move(token), std::move(handler), limits)) {}
 HttpServer::~HttpServer() {
-  impl_->close();
+  error_code error;
+  shared_->acceptor.close(error);  // Ignored: it is not used again
 }
 
 Status HttpServer::listen(const std::string& address) {
-  return impl_->listen(address);
+  const auto endpoint = parse_endpoint(address);
+  if (!endpoint) return endpoint.error();
+  tcp::acceptor& acceptor = shared_->acceptor;
+  error_code error;
+  acceptor.open(endpoint->protocol(), error);
+  if (!error) acceptor.set_option(asio::socket_base::reuse_address(true), error);
+  if (!error) acceptor.bind(*endpoint, error);
+  if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
+  if (!error) return {};
+  return Error{ErrorCode::kResourceExhausted,
+               fmt::format("cannot listen on {}: {}. Free the port, or choose another with --listen", address,
+                           error.message())};
 }
+
 std::uint16_t HttpServer::port() const {
-  return impl_->port();
+  return shared_->acceptor.local_endpoint().port();
 }
+
 void HttpServer::open_to_all(std::string target) {
-  impl_->open_to_all(std::move(target));
+  shared_->open_target = std::move(target);
 }
+
 void HttpServer::serve() {
-  impl_->accept();
+  Session::accept(shared_);
 }
 
 bool equal_in_constant_time(std::string_view a, std::string_view b) {

@@ -28,15 +28,7 @@ struct HttpResponse {
   int status = 200;
   std::string body;
   std::string content_type = "application/json";
-  std::string allow;  ///< for 405: the methods that there are
-};
-
-struct HttpLimits {
-  std::uint32_t header_size_max = 8 * 1024;
-  std::uint64_t body_size_max = 64 * 1024;
-  std::size_t connections_max = 64;  ///< more are closed at once
-  Duration idle_max = seconds(60);   ///< between requests
-  Duration read_max = seconds(10);   ///< for the body, once the header is there
+  std::string allow = {};  ///< for 405: the methods that there are
 };
 
 class HttpServer {
@@ -46,7 +38,7 @@ class HttpServer {
 
   /// `token` must come with every request; without it the answer is 401 and the body is not read.
   /// In place of the token, the server may be given its os::sha256_digest.
-  HttpServer(boost::asio::io_context& io, std::string token, Handler handler, HttpLimits limits = {});
+  HttpServer(boost::asio::io_context& io, std::string token, Handler handler);
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
   ~HttpServer();
@@ -61,8 +53,10 @@ class HttpServer {
   void serve();
 
  private:
-  class Impl;
-  std::shared_ptr<Impl> impl_;
+  struct Shared;
+  class Session;
+
+  std::shared_ptr<Shared> shared_;  ///< with the connections, which may outlive the server
 };
 
 /// Compares without telling by its duration where the first difference is.

@@ -1,6 +1,6 @@
 #pragma once
 // Strict reading of JSON objects: each member is asked for by name and range, and what nobody asked for is an
-// error that names it. Keeps Boost.JSON's parser and its exceptions in one file.
+// error that names it. The first error is kept, so a reader asks for all members and then looks once.
 
 #include "common/result.h"
 #include "nemesis/agent/peers.h"
@@ -19,30 +19,50 @@ namespace ordeal::agent {
 
 class JsonObject {
  public:
-  /// kInvalidArgument: not JSON, or not an object.
-  [[nodiscard]] static Result<JsonObject> parse(std::string_view text);
+  explicit JsonObject(boost::json::object object = {}) : object_(std::move(object)) {}
+  /// A text that is no JSON object gives an empty one, which is refused.
+  [[nodiscard]] static JsonObject parse(std::string_view text);
 
-  [[nodiscard]] bool has(std::string_view name) const;
-  /// Errors name the member and what it must be.
-  [[nodiscard]] Result<std::int64_t> integer(std::string_view name, std::int64_t low, std::int64_t high);
-  [[nodiscard]] Result<std::int64_t> integer_or(std::string_view name, std::int64_t low, std::int64_t high,
-                                                std::int64_t otherwise);
-  [[nodiscard]] Result<bool> flag_or(std::string_view name, bool otherwise);
-  [[nodiscard]] Result<std::string> text(std::string_view name);
-  [[nodiscard]] Result<std::vector<std::string>> texts(std::string_view name);
-  /// kInvalidArgument when a member was not asked for.
-  [[nodiscard]] Status finish() const;
+  [[nodiscard]] bool has(std::string_view name) const { return object_.contains(name); }
+
+  /// A member that is not what it must be refuses the object, and is read as zero or empty.
+  [[nodiscard]] std::int64_t integer(std::string_view name, std::int64_t low, std::int64_t high);
+  [[nodiscard]] std::int64_t integer_or(std::string_view name, std::int64_t low, std::int64_t high,
+                                        std::int64_t otherwise);
+  /// False if it is absent.
+  [[nodiscard]] bool flag(std::string_view name);
+  [[nodiscard]] std::string text(std::string_view name);
+  [[nodiscard]] std::vector<std::string> texts(std::string_view name);
+
+  void refuse(std::string why, ErrorCode code = ErrorCode::kInvalidArgument);
+  /// The first refusal.
+  [[nodiscard]] const Status& status() const { return status_; }
+  /// The same, or else kInvalidArgument when a member was not asked for.
+  [[nodiscard]] Status finish();
+  /// What was read, unless finish() fails.
+  template <class T>
+  [[nodiscard]] Result<T> finish(T read) {
+    const Status finished = finish();
+    return finished ? Result<T>(std::move(read)) : finished.error();
+  }
 
  private:
-  explicit JsonObject(boost::json::object object) : object_(std::move(object)) {}
+  /// Null, and refused, if it is absent.
+  [[nodiscard]] const boost::json::value& ask(std::string_view name);
 
   boost::json::object object_;
   std::set<std::string, std::less<>> asked_;
+  Status status_;
 };
 
 /// An array of node names, each of them allowed and there once; the error lists the allowed ones.
-[[nodiscard]] Result<std::set<NodeId>> read_nodes(JsonObject& object, std::string_view member,
-                                                  const std::set<NodeId>& allowed);
+[[nodiscard]] std::set<NodeId> read_nodes(JsonObject& object, std::string_view member,
+                                          const std::set<NodeId>& allowed);
+/// The same with at least one, as their names in order.
+[[nodiscard]] boost::json::array read_peer_names(JsonObject& object, std::string_view member,
+                                                 const std::set<NodeId>& allowed);
+/// The nodes of what read_peer_names gave.
+[[nodiscard]] std::set<NodeId> named_peers(const boost::json::value& names);
 
 /// {"ipv4": 80, "ipv6": 23}
 [[nodiscard]] boost::json::object by_family(const std::map<Family, std::uint64_t>& packets);

@@ -13,6 +13,7 @@
 
 #include <boost/json/object.hpp>
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -36,7 +37,18 @@ struct WantedFault {
   MonotonicTime deadline;
 
   friend bool operator==(const WantedFault&, const WantedFault&) = default;
+
+  [[nodiscard]] bool has(std::string_view member) const { return body.members.contains(member); }
+  [[nodiscard]] std::int64_t number_or(std::string_view member, std::int64_t otherwise) const {
+    return has(member) ? body.members.at(member).get_int64() : otherwise;
+  }
 };
+
+/// The time at which the last of them ends.
+[[nodiscard]] inline MonotonicTime last_deadline(const std::vector<WantedFault>& faults) {
+  return faults.empty() ? MonotonicTime()
+                        : std::ranges::max_element(faults, {}, &WantedFault::deadline)->deadline;
+}
 
 /// A kind of fault, and whether it can be done on this machine.
 struct FaultKind {
@@ -79,8 +91,8 @@ class Mechanism {
   [[nodiscard]] virtual std::vector<FaultKind> kinds() const = 0;
 
   /// The members of a fault's body but for `kind` and `ttl_ms`, in a form in which equal faults are equal.
-  /// kInvalidArgument names the member and what it must be.
-  [[nodiscard]] virtual Result<boost::json::object> read(std::string_view kind, JsonObject& body) const = 0;
+  /// What is wrong with them refuses `body`.
+  [[nodiscard]] virtual boost::json::object read(std::string_view kind, JsonObject& body) const = 0;
   /// kUnavailable: this fault contradicts one that is wanted already; the message names that.
   [[nodiscard]] virtual Status check(const WantedFault& /*fault*/,
                                      const std::vector<WantedFault>& /*others*/) const {

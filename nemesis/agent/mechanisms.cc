@@ -58,13 +58,9 @@ std::unique_ptr<Mechanism> make_partitions(const Options& options, const Capabil
     possible = Error{ErrorCode::kUnsupported,
                      fmt::format("its firewall rules could not expire by themselves: {}; needed: {}",
                                  expiry.detail, expiry.install)};
-  std::set<NodeId> others;
-  for (const auto& [node, addresses] : options.peers) {
-    if (node != options.node) others.insert(node);
-  }
   return std::make_unique<Partitions>(
       PacketFilter(options.peers, std::move(families), capabilities.has(kKernelExpiry), options.probe_port),
-      std::move(others), std::move(possible), metrics);
+      others_than(options.node, options.peers), std::move(possible), metrics);
 }
 
 std::string agent_port(const Options& options) {
@@ -181,10 +177,7 @@ std::string names(const Mechanisms& mechanisms) {
 boost::json::object to_json(const FaultKind& kind) {
   boost::json::object entry{{"available", kind.possible.ok()}};
   if (!kind.possible) entry["detail"] = kind.possible.error().message;
-  if (kind.shapes.empty()) return entry;
-  boost::json::array shapes;
-  for (const std::string_view shape : kind.shapes) shapes.emplace_back(std::string(shape));
-  entry["shapes"] = std::move(shapes);
+  if (!kind.shapes.empty()) entry["shapes"] = boost::json::array(kind.shapes.begin(), kind.shapes.end());
   return entry;
 }
 
@@ -211,21 +204,19 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
   // An agent that runs, beside a node that our supervisor has not started.
   if (!options.listen.empty() && options.pid_file.empty()) {
     all.push_back(std::make_unique<TargetFaults>(options.target));
-    all.push_back(make_request_resets(options, capabilities));
-    all.push_back(make_remote_cuts(options, capabilities, *all.front()));
-    all.push_back(make_message_faults(options, capabilities, *all[1]));
-    return all;
+  } else {
+    const Status shim = find_shim(options);
+    const Replica replica(options.pid_file);
+    all.push_back(std::make_unique<ReplicaFaults>(replica, make_power_loss(options, shim, calls),
+                                                  make_silence(options, capabilities)));
+    all.push_back(std::make_unique<ProgramFaults>(options.shim_record, kernel_name(options.data), replica,
+                                                  calls, shim));
+    DataFolder data{kernel_name(options.data),
+                    {options.shim_record, options.pid_file, options.state, options.token_file},
+                    [calls] { calls->with_changes([](UnsyncedChanges& changes) { changes.sync_all(); }); }};
+    all.push_back(std::make_unique<Damage>(replica, std::move(data), shim));
+    all.push_back(std::make_unique<MemoryLimit>(replica));
   }
-  const Status shim = find_shim(options);
-  all.push_back(std::make_unique<ReplicaFaults>(
-      Replica(options.pid_file), make_power_loss(options, shim, calls), make_silence(options, capabilities)));
-  all.push_back(std::make_unique<ProgramFaults>(options.shim_record, kernel_name(options.data),
-                                                Replica(options.pid_file), calls, shim));
-  DataFolder data{kernel_name(options.data),
-                  {options.shim_record, options.pid_file, options.state, options.token_file},
-                  [calls] { calls->with_changes([](UnsyncedChanges& changes) { changes.sync_all(); }); }};
-  all.push_back(std::make_unique<Damage>(Replica(options.pid_file), std::move(data), shim));
-  all.push_back(std::make_unique<MemoryLimit>(Replica(options.pid_file)));
   all.push_back(make_request_resets(options, capabilities));
   all.push_back(make_remote_cuts(options, capabilities, *all.front()));
   all.push_back(make_message_faults(options, capabilities, *all[1]));
@@ -254,12 +245,11 @@ std::string capabilities_body(const Capabilities& capabilities, const Mechanisms
                               const Options& options) {
   boost::json::object faults;
   for (const auto& mechanism : mechanisms) {
-    for (const FaultKind& kind : mechanism->kinds())
-      faults[{kind.name.data(), kind.name.size()}] = to_json(kind);
+    for (const FaultKind& kind : mechanism->kinds()) faults[kind.name] = to_json(kind);
   }
   boost::json::object traced;
   for (const FaultKind& kind : traced_kinds(!options.disk_image.empty(), capabilities.file_calls()))
-    traced[{kind.name.data(), kind.name.size()}] = to_json(kind);
+    traced[kind.name] = to_json(kind);
   boost::json::object body{{"version", 1},
                            {"capabilities", to_json(capabilities)},
                            {"faults", std::move(faults)},

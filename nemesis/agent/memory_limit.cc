@@ -18,11 +18,8 @@ constexpr const char* kHeadroom = "headroom_bytes";
 
 /// What RLIMIT_DATA is held against; 0 when the process is gone.
 std::uint64_t allocated_bytes(pid_t process) {
-  constexpr std::string_view kField = "\nVmData:";
-  const auto status = read_small_file(fmt::format("/proc/{}/status", process));
-  const std::size_t at = status ? status->find(kField) : std::string::npos;
-  return at == std::string::npos ? 0
-                                 : std::strtoull(status->c_str() + at + kField.size(), nullptr, 10) * 1024;
+  return static_cast<std::uint64_t>(number_in_file(fmt::format("/proc/{}/status", process), "\nVmData:")) *
+         1024;
 }
 
 rlim_t data_limit(pid_t process) {
@@ -44,15 +41,13 @@ Status set_data_limit(pid_t process, rlim_t bytes) {
 
 }  // namespace
 
-Result<boost::json::object> MemoryLimit::read(std::string_view, JsonObject& body) const {
-  const auto headroom = body.integer_or(kHeadroom, 0, std::int64_t{1} << 40, 0);
-  if (!headroom) return headroom.error();
-  return boost::json::object{{kHeadroom, *headroom}};
+boost::json::object MemoryLimit::read(std::string_view, JsonObject& body) const {
+  return {{kHeadroom, body.integer_or(kHeadroom, 0, std::int64_t{1} << 40, 0)}};
 }
 
 Status MemoryLimit::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   wanted_ = faults;
-  UndoNote note{"limit", {}, /*lasting=*/true};
+  const UndoNote note{"limit", last_deadline(faults), /*lasting=*/true};
   if (faults.empty()) {
     if (limited_.pid == 0) return {};
     if (Status undone = undo(note.what); !undone) return undone;
@@ -60,10 +55,8 @@ Status MemoryLimit::set(const std::vector<WantedFault>& faults, const Guard& gua
     return guard({});
   }
   std::uint64_t headroom = UINT64_MAX;
-  for (const WantedFault& fault : faults) {
-    note.deadline = std::max(note.deadline, fault.deadline);
-    headroom = std::min(headroom, static_cast<std::uint64_t>(fault.body.members.at(kHeadroom).get_int64()));
-  }
+  for (const WantedFault& fault : faults)
+    headroom = std::min(headroom, static_cast<std::uint64_t>(fault.number_or(kHeadroom, 0)));
   const auto replica = replica_.find_replica();
   if (!replica && limited_.pid == 0) return replica.error();
   if (Status guarded = guard(note); !guarded) return guarded;
@@ -113,8 +106,7 @@ Status MemoryLimit::undo(std::string_view what) const {
     if (data_limit(process.pid) >= usual) continue;
     if (Status done = set_data_limit(process.pid, usual); !done) return done;
   }
-  const auto broken = replica_.has_broken();
-  return broken && *broken ? replica_.start() : Status();
+  return replica_.has_broken() ? replica_.start() : Status();
 }
 
 }  // namespace ordeal::agent

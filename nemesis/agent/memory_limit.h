@@ -13,11 +13,10 @@ class MemoryLimit : public Mechanism {
 
   [[nodiscard]] std::string_view name() const override { return "memory"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override { return {{"memory"}}; }
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   [[nodiscard]] Status undo(std::string_view what) const override;
-  [[nodiscard]] bool may_strike_late(std::string_view) const override { return true; }
 
  private:
   [[nodiscard]] Status limit(const ProcessRef& replica, std::uint64_t headroom);

@@ -28,7 +28,7 @@ Status PacketFilter::write(const std::vector<DropRule>& drops, Now now) {
   }
   written_for_ = peers_;
   const auto is_over = [&](const auto& counts) {
-    return std::none_of(drops.begin(), drops.end(), [&](const DropRule& drop) {
+    return std::ranges::none_of(drops, [&](const DropRule& drop) {
       return drop.fault == counts.first.first && drop.from == counts.first.second;
     });
   };
@@ -102,8 +102,7 @@ void PacketFilter::add_counts(FilterObservation& counts, Family family, const Ch
 
 NodeId PacketFilter::owner_of(Family family, const std::string& address) const {
   for (const auto& [node, addresses] : written_for_) {
-    const auto& list = addresses.of(family);
-    if (std::find(list.begin(), list.end(), address) != list.end()) return node;
+    if (std::ranges::count(addresses.of(family), address) > 0) return node;
   }
   return kNoNode;
 }

@@ -12,18 +12,10 @@ namespace {
 
 constexpr std::string_view kRules = "rules";  ///< of an undo note
 
-std::set<NodeId> peers_of(const WantedFault& partition) {
-  std::set<NodeId> peers;
-  for (const auto& name : partition.body.members.at("drop_from").as_array())
-    peers.insert(member_id(std::string_view(name.as_string())));
-  return peers;
-}
-
 /// Rules that the kernel lets go by themselves may wait for the last deadline; without that the first counts.
 /// Requires: there is one.
 MonotonicTime guarded_until(const std::vector<DropRule>& drops, bool kernel_expiry) {
-  const auto by_deadline = [](const DropRule& a, const DropRule& b) { return a.deadline < b.deadline; };
-  const auto [first, last] = std::minmax_element(drops.begin(), drops.end(), by_deadline);
+  const auto [first, last] = std::ranges::minmax_element(drops, {}, &DropRule::deadline);
   return kernel_expiry ? last->deadline : first->deadline;
 }
 
@@ -32,19 +24,15 @@ MonotonicTime guarded_until(const std::vector<DropRule>& drops, bool kernel_expi
 std::vector<DropRule> drop_rules(const std::vector<WantedFault>& partitions) {
   std::vector<DropRule> drops;
   for (const WantedFault& partition : partitions) {
-    for (const NodeId peer : peers_of(partition)) drops.push_back({peer, partition.id, partition.deadline});
+    for (const NodeId peer : named_peers(partition.body.members.at("drop_from")))
+      drops.push_back({peer, partition.id, partition.deadline});
   }
   std::sort(drops.begin(), drops.end());
   return drops;
 }
 
-Result<boost::json::object> Partitions::read(std::string_view, JsonObject& body) const {
-  const auto from = read_nodes(body, "drop_from", others_);
-  if (!from) return from.error();
-  if (from->empty()) return invalid_argument("drop_from must name at least one member");
-  boost::json::array names;
-  for (const NodeId node : *from) names.emplace_back(member_name(node));
-  return boost::json::object{{"drop_from", std::move(names)}};
+boost::json::object Partitions::read(std::string_view, JsonObject& body) const {
+  return {{"drop_from", read_peer_names(body, "drop_from", others_)}};
 }
 
 Status Partitions::set(const std::vector<WantedFault>& faults, const Guard& guard) {
@@ -74,7 +62,7 @@ Result<std::map<std::string, FaultSeen>> Partitions::observe() {
   std::map<std::string, FaultSeen> seen;
   for (const WantedFault& partition : wanted_) {
     boost::json::object dropped;
-    for (const NodeId peer : peers_of(partition)) {
+    for (const NodeId peer : named_peers(partition.body.members.at("drop_from"))) {
       const auto counts = observed->dropped.find({partition.id, peer});
       if (counts != observed->dropped.end()) dropped[member_name(peer)] = by_family(counts->second);
     }

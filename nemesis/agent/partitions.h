@@ -25,7 +25,7 @@ class Partitions : public Mechanism {
 
   [[nodiscard]] std::string_view name() const override { return "partitions"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override { return {{"partition", {}, possible_}}; }
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   void set_peers(const Peers& peers) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;

@@ -6,6 +6,7 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <boost/json/value_from.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -32,12 +33,8 @@ Error wrong(std::string_view text, std::string_view why) {
 }
 
 bool is_taken(const Peers& peers, const std::string& address) {
-  return std::any_of(peers.begin(), peers.end(), [&](const auto& peer) {
-    const auto has = [&](const std::vector<std::string>& list) {
-      return std::find(list.begin(), list.end(), address) != list.end();
-    };
-    return has(peer.second.ipv4) || has(peer.second.ipv6);
-  });
+  return std::ranges::any_of(
+      peers, [&](const auto& peer) { return std::ranges::count(peer.second.all(), address) > 0; });
 }
 
 Result<PeerAddresses> read_addresses(const std::vector<std::string>& texts, const Peers& others) {
@@ -97,6 +94,19 @@ Status add_peer(Peers& peers, std::string_view text) {
   return {};
 }
 
+std::vector<std::string> PeerAddresses::all() const {
+  std::vector<std::string> both = ipv4;
+  both.insert(both.end(), ipv6.begin(), ipv6.end());
+  return both;
+}
+
+std::set<NodeId> others_than(NodeId self, const Peers& peers) {
+  std::set<NodeId> others;
+  for (const auto& [node, addresses] : peers) others.insert(node);
+  others.erase(self);
+  return others;
+}
+
 bool may_use(const Peers& peers, Family family) {
   return std::any_of(peers.begin(), peers.end(), [&](const auto& peer) {
     return !peer.second.of(family).empty() || peer.second == PeerAddresses();
@@ -104,13 +114,11 @@ bool may_use(const Peers& peers, Family family) {
 }
 
 Result<Peers> parse_peers(std::string_view body, const Peers& at_start) {
-  auto object = JsonObject::parse(body);
-  if (!object) return object.error();
+  JsonObject object = JsonObject::parse(body);
   Peers peers;
   for (const auto& [node, first] : at_start) {
-    const auto texts = object->texts(member_name(node));
-    if (!texts) return texts.error();
-    auto addresses = read_addresses(*texts, peers);
+    auto addresses = read_addresses(object.texts(member_name(node)), peers);
+    if (!object.status()) return object.status().error();
     if (!addresses) return invalid_argument(member_name(node) + ": " + addresses.error().message);
     for (const Family family : kFamilies) {
       if (!addresses->of(family).empty() && !may_use(at_start, family))
@@ -120,19 +128,13 @@ Result<Peers> parse_peers(std::string_view body, const Peers& at_start) {
     }
     peers.emplace(node, *std::move(addresses));
   }
-  if (Status finished = object->finish(); !finished) return finished.error();
-  return peers;
+  return object.finish(std::move(peers));
 }
 
 std::string peers_body(const Peers& peers) {
   boost::json::object body;
-  for (const auto& [node, addresses] : peers) {
-    boost::json::array all;
-    for (const Family family : kFamilies) {
-      for (const std::string& address : addresses.of(family)) all.emplace_back(address);
-    }
-    body[member_name(node)] = std::move(all);
-  }
+  for (const auto& [node, addresses] : peers)
+    body[member_name(node)] = boost::json::value_from(addresses.all());
   return boost::json::serialize(body);
 }
 

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,7 @@ struct PeerAddresses {
     return family == Family::kIpv4 ? ipv4 : ipv6;
   }
 
+  [[nodiscard]] std::vector<std::string> all() const;
   friend bool operator==(const PeerAddresses&, const PeerAddresses&) = default;
 };
 
@@ -42,6 +44,9 @@ using Peers = std::map<NodeId, PeerAddresses>;
 /// is wrong with the text: no name, a loopback, unspecified or multicast address, an address or a name that
 /// is already there. Requires: no other thread.
 [[nodiscard]] Status add_peer(Peers& peers, std::string_view text);
+
+/// All members but this one.
+[[nodiscard]] std::set<NodeId> others_than(NodeId self, const Peers& peers);
 
 /// Some member has an address in this family, or has none yet.
 [[nodiscard]] bool may_use(const Peers& peers, Family family);

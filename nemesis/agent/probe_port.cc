@@ -18,8 +18,6 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <list>
-#include <random>
 #include <utility>
 
 namespace ordeal::agent {
@@ -47,8 +45,10 @@ Duration time_since_arrival(int socket) {
   return std::max(os::now().wall - arrived, Duration());
 }
 
+}  // namespace
+
 /// One family's socket with the datagram being received.
-struct Receiver {
+struct ProbePort::Receiver {
   Receiver(boost::asio::io_context& io, Family its_family) : family(its_family), socket(io) {}
 
   Family family;
@@ -58,65 +58,22 @@ struct Receiver {
 };
 
 /// One collect that has not been answered.
-struct Waiter {
-  Waiter(boost::asio::io_context& io, std::uint64_t its_nonce, Expectation its_expectation,
-         ProbePort::Collected its_collected)
-      : nonce(its_nonce),
-        expectation(std::move(its_expectation)),
-        collected(std::move(its_collected)),
-        timeout(io),
-        settle(io) {}
-
+struct ProbePort::Waiter {
   std::uint64_t nonce;
   Expectation expectation;
-  ProbePort::Collected collected;
+  Collected collected;
   boost::asio::steady_timer timeout;
   boost::asio::steady_timer settle;
   bool settling = false;
 };
 
-}  // namespace
+ProbePort::ProbePort(boost::asio::io_context& io, Peers peers, NodeId self, std::uint16_t port,
+                     Metrics& metrics)
+    : io_(io), peers_(std::move(peers)), self_(self), port_(port), metrics_(metrics), table_(peers_, self) {}
 
-class ProbePort::Impl {
- public:
-  Impl(boost::asio::io_context& io, Peers peers, NodeId self, std::uint16_t port, Metrics& metrics)
-      : io_(io),
-        peers_(std::move(peers)),
-        self_(self),
-        port_(port),
-        metrics_(metrics),
-        table_(peers_, self) {}
+ProbePort::~ProbePort() = default;
 
-  Status open();
-  void time_from_sending() { times_from_sending_ = true; }
-  Status set_peers(Peers peers, NodeId self);
-  [[nodiscard]] const Peers& peers() const { return peers_; }
-  Arrivals emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding);
-  void collect(std::uint64_t nonce, Expectation expectation, Collected collected);
-  void reach(std::uint32_t count, Duration timeout, Collected collected);
-
- private:
-  Status open_family(Family family);
-  void receive(Receiver& receiver);
-  void take(Receiver& receiver, std::size_t size);
-  std::uint64_t send(Family family, NodeId peer, const ProbeDatagram& datagram, std::uint32_t count);
-  void look(const std::shared_ptr<Waiter>& waiter);
-  void finish(const std::shared_ptr<Waiter>& waiter);
-
-  boost::asio::io_context& io_;
-  Peers peers_;
-  NodeId self_;
-  std::uint16_t port_;
-  Metrics& metrics_;
-  ProbeTable table_;
-  std::list<Receiver> receivers_;
-  std::list<Receiver> closed_;  ///< of earlier addresses; a handler may still refer to one
-  std::list<std::shared_ptr<Waiter>> waiters_;
-  std::random_device nonces_;
-  bool times_from_sending_ = false;  ///< then the last bytes of the padding are that time
-};
-
-Status ProbePort::Impl::open() {
+Status ProbePort::open() {
   for (const Family family : kFamilies) {
     if (peers_.at(self_).of(family).empty()) continue;
     if (Status opened = open_family(family); !opened) return opened;
@@ -124,7 +81,7 @@ Status ProbePort::Impl::open() {
   return {};
 }
 
-Status ProbePort::Impl::set_peers(Peers peers, NodeId self) {
+Status ProbePort::set_peers(Peers peers, NodeId self) {
   const bool moved = peers.at(self) != peers_.at(self_);
   self_ = self;
   peers_ = std::move(peers);
@@ -138,7 +95,7 @@ Status ProbePort::Impl::set_peers(Peers peers, NodeId self) {
   return opened;
 }
 
-Status ProbePort::Impl::open_family(Family family) {
+Status ProbePort::open_family(Family family) {
   Receiver& receiver = receivers_.emplace_back(io_, family);
   const std::string& own = peers_.at(self_).of(family).front();
   const auto address = boost::asio::ip::make_address(own);
@@ -168,7 +125,7 @@ Status ProbePort::Impl::open_family(Family family) {
   return {};
 }
 
-void ProbePort::Impl::receive(Receiver& receiver) {
+void ProbePort::receive(Receiver& receiver) {
   receiver.socket.async_receive_from(
       boost::asio::buffer(receiver.buffer), receiver.source,
       [this, &receiver](error_code error, std::size_t size) {
@@ -179,7 +136,7 @@ void ProbePort::Impl::receive(Receiver& receiver) {
       });
 }
 
-void ProbePort::Impl::take(Receiver& receiver, std::size_t size) {
+void ProbePort::take(Receiver& receiver, std::size_t size) {
   const auto datagram = decode({receiver.buffer.data(), size});
   if (!datagram || datagram->sender == self_) return;
   const auto peer = peers_.find(datagram->sender);
@@ -187,8 +144,7 @@ void ProbePort::Impl::take(Receiver& receiver, std::size_t size) {
   const auto& addresses = peer->second.of(receiver.family);
   // The filter knows peers by address, so a datagram counts for a peer only if it came from that peer's
   // address.
-  if (std::find(addresses.begin(), addresses.end(), receiver.source.address().to_string()) == addresses.end())
-    return;
+  if (std::ranges::count(addresses, receiver.source.address().to_string()) == 0) return;
   if (datagram->type == ProbeType::kRequest) {
     send(receiver.family, peer->first, {ProbeType::kProbe, self_, datagram->nonce, 0}, datagram->number);
     return;
@@ -207,10 +163,9 @@ void ProbePort::Impl::take(Receiver& receiver, std::size_t size) {
   }
 }
 
-std::uint64_t ProbePort::Impl::send(Family family, NodeId peer, const ProbeDatagram& datagram,
-                                    std::uint32_t count) {
-  const auto receiver = std::find_if(receivers_.begin(), receivers_.end(),
-                                     [&](const Receiver& candidate) { return candidate.family == family; });
+std::uint64_t ProbePort::send(Family family, NodeId peer, const ProbeDatagram& datagram,
+                              std::uint32_t count) {
+  const auto receiver = std::ranges::find(receivers_, family, &Receiver::family);
   if (receiver == receivers_.end()) return 0;
   const udp::endpoint to(boost::asio::ip::make_address(peers_.at(peer).of(family).front()), port_);
   std::uint64_t sent = 0;
@@ -233,7 +188,7 @@ std::uint64_t ProbePort::Impl::send(Family family, NodeId peer, const ProbeDatag
   return sent;
 }
 
-Arrivals ProbePort::Impl::emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding) {
+Arrivals ProbePort::emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding) {
   Arrivals sent;
   for (const auto& [peer, families] : table_.links()) {
     for (const Family family : families)
@@ -242,8 +197,10 @@ Arrivals ProbePort::Impl::emit(std::uint64_t nonce, std::uint32_t count, std::ui
   return sent;
 }
 
-void ProbePort::Impl::collect(std::uint64_t nonce, Expectation expectation, Collected collected) {
-  auto waiter = std::make_shared<Waiter>(io_, nonce, std::move(expectation), std::move(collected));
+void ProbePort::collect(std::uint64_t nonce, Expectation expectation, Collected collected) {
+  using boost::asio::steady_timer;
+  auto waiter = std::make_shared<Waiter>(
+      Waiter{nonce, std::move(expectation), std::move(collected), steady_timer(io_), steady_timer(io_)});
   waiters_.push_back(waiter);
   waiter->timeout.expires_after(to_chrono(waiter->expectation.timeout));
   waiter->timeout.async_wait([this, waiter](error_code error) {
@@ -252,7 +209,7 @@ void ProbePort::Impl::collect(std::uint64_t nonce, Expectation expectation, Coll
   look(waiter);
 }
 
-void ProbePort::Impl::reach(std::uint32_t count, Duration timeout, Collected collected) {
+void ProbePort::reach(std::uint32_t count, Duration timeout, Collected collected) {
   const std::uint64_t nonce = (std::uint64_t{nonces_()} << 32U) | nonces_();
   Expectation expectation{{}, count, timeout, {}};
   for (const auto& [peer, families] : table_.links()) {
@@ -263,7 +220,7 @@ void ProbePort::Impl::reach(std::uint32_t count, Duration timeout, Collected col
   collect(nonce, std::move(expectation), std::move(collected));
 }
 
-void ProbePort::Impl::look(const std::shared_ptr<Waiter>& waiter) {
+void ProbePort::look(const std::shared_ptr<Waiter>& waiter) {
   if (waiter->settling || !table_.satisfies(waiter->nonce, waiter->expectation)) return;
   waiter->settling = true;
   waiter->settle.expires_after(to_chrono(waiter->expectation.settle));
@@ -272,42 +229,12 @@ void ProbePort::Impl::look(const std::shared_ptr<Waiter>& waiter) {
   });
 }
 
-void ProbePort::Impl::finish(const std::shared_ptr<Waiter>& waiter) {
-  const auto found = std::find(waiters_.begin(), waiters_.end(), waiter);
-  if (found == waiters_.end()) return;  // both timers had fired
-  waiters_.erase(found);
+void ProbePort::finish(const std::shared_ptr<Waiter>& waiter) {
+  if (waiters_.remove(waiter) == 0) return;  // both timers had fired
   waiter->timeout.cancel();
   waiter->settle.cancel();
   waiter->collected({table_.arrivals(waiter->nonce), table_.timings(waiter->nonce),
                      table_.satisfies(waiter->nonce, waiter->expectation)});
-}
-
-ProbePort::ProbePort(boost::asio::io_context& io, Peers peers, NodeId self, std::uint16_t port,
-                     Metrics& metrics)
-    : impl_(std::make_unique<Impl>(io, std::move(peers), self, port, metrics)) {}
-ProbePort::~ProbePort() = default;
-
-void ProbePort::time_from_sending() {
-  impl_->time_from_sending();
-}
-
-Status ProbePort::open() {
-  return impl_->open();
-}
-Status ProbePort::set_peers(Peers peers, NodeId self) {
-  return impl_->set_peers(std::move(peers), self);
-}
-const Peers& ProbePort::peers() const {
-  return impl_->peers();
-}
-Arrivals ProbePort::emit(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding) {
-  return impl_->emit(nonce, count, padding);
-}
-void ProbePort::collect(std::uint64_t nonce, const Expectation& expectation, Collected collected) {
-  impl_->collect(nonce, expectation, std::move(collected));
-}
-void ProbePort::reach(std::uint32_t count, Duration timeout, Collected collected) {
-  impl_->reach(count, timeout, std::move(collected));
 }
 
 }  // namespace ordeal::agent

@@ -75,36 +75,27 @@ void ProbeTable::record(std::uint64_t nonce, NodeId from, Family family, std::ui
   seen_[nonce][{from, family}].add(sequence, late, at, size);
 }
 
+const ProbeTiming& ProbeTable::timing(std::uint64_t nonce, NodeId from, Family family) const {
+  static const ProbeTiming none;
+  const auto found = seen_.find(nonce);
+  return found != seen_.end() && found->second.contains({from, family}) ? found->second.at({from, family})
+                                                                        : none;
+}
+
 Arrivals ProbeTable::arrivals(std::uint64_t nonce) const {
   Arrivals arrivals;
-  const auto found = seen_.find(nonce);
   for (const auto& [node, families] : links_) {
     auto& counts = arrivals[node];
-    for (const Family family : families) {
-      counts[family] = 0;
-      if (found == seen_.end()) continue;
-      const auto seen = found->second.find({node, family});
-      if (seen != found->second.end()) counts[family] = seen->second.arrived();
-    }
+    for (const Family family : families) counts[family] = timing(nonce, node, family).arrived();
   }
   return arrivals;
 }
 
 boost::json::object ProbeTable::timings(std::uint64_t nonce) const {
   boost::json::object peers;
-  const auto found = seen_.find(nonce);
   for (const auto& [node, families] : links_) {
-    boost::json::object by_family;
-    for (const Family family : families) {
-      const std::string_view name = to_text(family);
-      ProbeTiming timing;
-      if (found != seen_.end()) {
-        const auto link = found->second.find({node, family});
-        if (link != found->second.end()) timing = link->second;
-      }
-      by_family[{name.data(), name.size()}] = timing.to_json();
-    }
-    peers[member_name(node)] = std::move(by_family);
+    boost::json::object& by_family = peers[member_name(node)].emplace_object();
+    for (const Family family : families) by_family[to_text(family)] = timing(nonce, node, family).to_json();
   }
   return peers;
 }

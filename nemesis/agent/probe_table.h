@@ -76,6 +76,8 @@ class ProbeTable {
  private:
   using Seen = std::map<std::pair<NodeId, Family>, ProbeTiming>;
 
+  [[nodiscard]] const ProbeTiming& timing(std::uint64_t nonce, NodeId from, Family family) const;
+
   std::map<NodeId, std::vector<Family>> links_;
   std::map<std::uint64_t, Seen> seen_;
   std::deque<std::uint64_t> order_;  ///< nonces by first arrival

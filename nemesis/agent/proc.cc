@@ -48,21 +48,12 @@ std::optional<ProcessStat> parse_stat(std::string_view text) {
 }
 
 Result<PidFile> parse_pid_file(std::string_view text) {
-  auto object = JsonObject::parse(text);
-  if (!object) return object.error();
-  PidFile file;
-  const auto supervisor = object->integer("supervisor", 1, INT32_MAX);
-  if (!supervisor) return supervisor.error();
-  const auto replica = object->integer("replica", 0, INT32_MAX);
-  if (!replica) return replica.error();
-  const auto incarnation = object->integer("incarnation", 0, INT64_MAX);
-  if (!incarnation) return incarnation.error();
-  const auto ended = object->integer_or("ended", 0, INT64_MAX, 0);
-  if (!ended) return ended.error();
-  file.ended = static_cast<std::uint64_t>(*ended);
-  file.supervisor = static_cast<pid_t>(*supervisor);
-  file.replica = static_cast<pid_t>(*replica);
-  file.incarnation = static_cast<std::uint64_t>(*incarnation);
+  JsonObject object = JsonObject::parse(text);
+  const PidFile file{static_cast<pid_t>(object.integer("supervisor", 1, INT32_MAX)),
+                     static_cast<pid_t>(object.integer("replica", 0, INT32_MAX)),
+                     static_cast<std::uint64_t>(object.integer("incarnation", 0, INT64_MAX)),
+                     static_cast<std::uint64_t>(object.integer_or("ended", 0, INT64_MAX, 0))};
+  if (!object.status()) return object.status().error();
   return file;
 }
 
@@ -105,13 +96,6 @@ std::vector<char> thread_states(pid_t pid) {
   return states;
 }
 
-bool all_threads_stopped(pid_t pid) {
-  std::vector<char> states = thread_states(pid);
-  std::erase(states, 'Z');  // a traced thread that has ended stays until its tracer looks
-  return !states.empty() &&
-         std::all_of(states.begin(), states.end(), [](char c) { return c == 'T' || c == 't'; });
-}
-
 std::optional<std::int64_t> cpu_time_ns(pid_t pid) {
   clockid_t clock = 0;
   timespec time{};
@@ -145,6 +129,21 @@ Status send_signal(const ProcessRef& process, int signal) {
                     process.pid)};
   return Error{ErrorCode::kInternal,
                fmt::format("cannot signal process {}: {}", process.pid, std::strerror(errno))};
+}
+
+Status signal_if_there(const ProcessRef& process, int signal) {
+  Status sent = send_signal(process, signal);
+  return !sent && sent.error().code == ErrorCode::kNotFound ? Status() : sent;
+}
+
+std::int64_t number_after(const std::string& text, std::string_view label, int base) {
+  const std::size_t at = text.find(label);
+  return at == std::string::npos ? 0 : std::strtoll(text.c_str() + at + label.size(), nullptr, base);
+}
+
+std::int64_t number_in_file(const std::string& path, std::string_view label) {
+  const auto text = read_small_file(path);
+  return text ? number_after(*text, label) : 0;
 }
 
 Result<std::string> read_small_file(const std::string& path) {

@@ -55,10 +55,9 @@ struct PidFile {
 [[nodiscard]] std::optional<ProcessStat> read_thread_stat(pid_t thread);
 /// Sorted; empty when the process is gone.
 [[nodiscard]] std::vector<pid_t> threads_of(pid_t pid);
-/// States of all threads, sorted by thread id; empty when the process is gone.
+/// States of all threads, sorted by thread id; empty when the process is gone. A thread that the listener
+/// holds at a file call counts as traced.
 [[nodiscard]] std::vector<char> thread_states(pid_t pid);
-/// Every thread is stopped, and there is one.
-[[nodiscard]] bool all_threads_stopped(pid_t pid);
 /// CPU time of all threads, also of those that have ended; none when the process is gone.
 [[nodiscard]] std::optional<std::int64_t> cpu_time_ns(pid_t pid);
 /// Alive, with the same start time.
@@ -66,6 +65,14 @@ struct PidFile {
 
 /// Sends a signal to exactly this process. kNotFound: it is gone. kPermissionDenied names the capability.
 [[nodiscard]] Status send_signal(const ProcessRef& process, int signal);
+
+/// The same, but a process that is gone needs no signal.
+[[nodiscard]] Status signal_if_there(const ProcessRef& process, int signal);
+
+/// The number that follows the label, or 0.
+[[nodiscard]] std::int64_t number_after(const std::string& text, std::string_view label, int base = 10);
+/// The same in a small file; also 0 if that cannot be read.
+[[nodiscard]] std::int64_t number_in_file(const std::string& path, std::string_view label);
 
 /// The whole file, or the reason why not. At most 64 KiB.
 [[nodiscard]] Result<std::string> read_small_file(const std::string& path);

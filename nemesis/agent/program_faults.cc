@@ -26,57 +26,36 @@ constexpr std::array<std::string_view, 6> kDiskShapes = {"slow",  "full",       
 constexpr std::int64_t kYearUs = 365LL * 24 * 3600 * 1'000'000;
 constexpr std::int64_t kMinuteUs = 60'000'000;
 
-std::int64_t number_of(const WantedFault& fault, const char* name) {
-  const auto* value = fault.body.members.if_contains(name);
-  return value == nullptr ? 0 : value->get_int64();
-}
-bool has_flag(const WantedFault& fault, const char* name) {
-  return fault.body.members.contains(name);
-}
-
-/// Reads numbers into members, leaving out those that are not there.
-Status read_number(JsonObject& body, const char* name, std::int64_t low, std::int64_t high,
-                   boost::json::object& members) {
-  const auto value = body.integer_or(name, low, high, 0);
-  if (!value) return value.error();
-  if (*value != 0) members[name] = *value;
-  return {};
-}
-
-Result<boost::json::object> finish_members(boost::json::object members, const Status& read,
-                                           const char* what) {
-  if (!read) return read.error();
-  if (members.empty()) return invalid_argument(fmt::format("needs at least one of {}", what));
+boost::json::object read_clock(JsonObject& body) {
+  boost::json::object members;
+  for (const auto& [name, low, high] :
+       {std::tuple<const char*, std::int64_t, std::int64_t>("wall_jump_us", -kYearUs, kYearUs),
+        {"rate_ppm", -1'000'000, 1'000'000},
+        {"strobe_us", 1, kMinuteUs}}) {
+    if (const std::int64_t value = body.integer_or(name, low, high, 0); value != 0) members[name] = value;
+  }
+  if (members.contains("strobe_us") && !members.contains("wall_jump_us"))
+    body.refuse("strobe_us needs wall_jump_us, the size of the repeated jump");
+  if (members.empty()) body.refuse("needs at least one of wall_jump_us, rate_ppm");
   return members;
 }
 
-Result<boost::json::object> read_clock(JsonObject& body) {
-  boost::json::object members;
-  Status read = read_number(body, "wall_jump_us", -kYearUs, kYearUs, members);
-  if (read) read = read_number(body, "rate_ppm", -1'000'000, 1'000'000, members);
-  if (read) read = read_number(body, "strobe_us", 1, kMinuteUs, members);
-  if (read && members.contains("strobe_us") && !members.contains("wall_jump_us"))
-    return invalid_argument("strobe_us needs wall_jump_us, the size of the repeated jump");
-  return finish_members(std::move(members), read, "wall_jump_us, rate_ppm");
-}
-
 bool may_end_program(const WantedFault& fault) {
-  return std::ranges::any_of(kDiskEffects, [&](const char* name) { return has_flag(fault, name); });
+  return std::ranges::any_of(kDiskEffects, [&](const char* name) { return fault.has(name); });
 }
 
 Error not_met(std::string why) {
   return {ErrorCode::kInternal, std::move(why)};
 }
 
-}  // namespace
-
+/// All faults of the clocks together: jumps and rates add up.
 WantedClocks wanted_clocks(const std::vector<WantedFault>& faults) {
   WantedClocks wanted;
   for (const WantedFault& fault : faults) {
     if (fault.body.kind != kClock) continue;
-    wanted.wall_jump = wanted.wall_jump + microseconds(number_of(fault, "wall_jump_us"));
-    wanted.rate_ppm = std::max<std::int64_t>(wanted.rate_ppm + number_of(fault, "rate_ppm"), -1'000'000);
-    wanted.strobe = std::max(wanted.strobe, microseconds(number_of(fault, "strobe_us")));
+    wanted.wall_jump = wanted.wall_jump + microseconds(fault.number_or("wall_jump_us", 0));
+    wanted.rate_ppm = std::max<std::int64_t>(wanted.rate_ppm + fault.number_or("rate_ppm", 0), -1'000'000);
+    wanted.strobe = std::max(wanted.strobe, microseconds(fault.number_or("strobe_us", 0)));
     wanted.until = std::max(wanted.until, fault.deadline);
   }
   return wanted;
@@ -87,14 +66,16 @@ shim::Disk wanted_disk(const std::vector<WantedFault>& faults) {
   for (const WantedFault& fault : faults) {
     if (fault.body.kind == kClock) continue;
     disk.until = std::max(disk.until, fault.deadline.ns());
-    disk.sync_delay += microseconds(number_of(fault, "sync_delay_us")).ns();
-    if (has_flag(fault, "full")) disk.full = 1;
-    if (has_flag(fault, "sync_fails")) disk.sync_fails = 1;
+    disk.sync_delay += microseconds(fault.number_or("sync_delay_us", 0)).ns();
+    if (fault.has("full")) disk.full = 1;
+    if (fault.has("sync_fails")) disk.sync_fails = 1;
   }
   return disk;
 }
 
-Result<boost::json::object> ProgramFaults::read(std::string_view kind, JsonObject& body) const {
+}  // namespace
+
+boost::json::object ProgramFaults::read(std::string_view kind, JsonObject& body) const {
   return kind == kClock ? read_clock(body) : read_disk_fault(body);
 }
 
@@ -131,13 +112,11 @@ Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& g
     record_ = *std::move(opened);
   }
   if (!faults.empty()) {
-    UndoNote note{std::string(kRecord), {}, /*lasting=*/true};
-    for (const WantedFault& fault : faults) note.deadline = std::max(note.deadline, fault.deadline);
+    const UndoNote note{std::string(kRecord), last_deadline(faults), /*lasting=*/true};
     if (Status guarded = guard(note); !guarded) return guarded;
   }
   std::erase_if(before_, [&](const auto& entry) {
-    return std::none_of(faults.begin(), faults.end(),
-                        [&](const auto& fault) { return fault.id == entry.first; });
+    return std::ranges::count(faults, entry.first, &WantedFault::id) == 0;
   });
   bool any_new = false;
   for (const WantedFault& fault : faults)
@@ -146,8 +125,9 @@ Status ProgramFaults::set(const std::vector<WantedFault>& faults, const Guard& g
   record_->set_disk(wanted_disk(wanted_), folder_);
   calls_->set_faults(of_calls_, any_new);
   if (Status traced = trace(wanted_); !traced) return traced;
-  if (failed && std::ranges::none_of(faults, may_end_program)) {
-    if (Status started = start_broken(); !started) return started;
+  // A failing disk may have ended the replica, which then waits for somebody to start it.
+  if (failed && std::ranges::none_of(faults, may_end_program) && replica_.has_broken()) {
+    if (Status started = replica_.start(); !started) return started;
   }
   return faults.empty() ? guard({}) : Status();
 }
@@ -201,11 +181,6 @@ Status ProgramFaults::trace(const std::vector<WantedFault>& faults) {
   return tracer_.start(*program, path_);
 }
 
-Status ProgramFaults::start_broken() const {
-  const auto broken = replica_.has_broken();
-  return broken && *broken ? replica_.start() : Status();
-}
-
 Status ProgramFaults::check_servers(const shim::Readers& readers, Before& before) const {
   if (before.served) return {};
   const auto replica = replica_.find_replica();
@@ -253,7 +228,7 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
                            fmt::format("the node's program has not {} since the fault was injected", what)));
   };
   if (fault.body.kind == kClock) {
-    const bool rate = number_of(fault, "rate_ppm") != 0;
+    const bool rate = fault.number_or("rate_ppm", 0) != 0;
     const std::uint64_t reads = rate ? grew(&Before::steady_reads) : grew(&Before::wall_reads);
     const std::int64_t error = rate ? evidence.steady_error : evidence.wall_error;
     return {reads == 0 ? seen(reads, "read its clock")
@@ -262,7 +237,7 @@ FaultSeen ProgramFaults::look(const WantedFault& fault, const shim::Record& reco
              {"error_ns", error},
              {"elapsed_ns", os::monotonic_now().ns() - record.clocks.since}}};
   }
-  if (has_flag(fault, "full")) {
+  if (fault.has("full")) {
     const std::uint64_t refusals = grew(&Before::refusals);
     return {seen(refusals, "tried to use more disk space"), {{"refused", refusals}}};
   }
@@ -285,8 +260,7 @@ Status ProgramFaults::undo(std::string_view what) const {
   if (!record) return record.error();
   record->set_clocks({}, os::monotonic_now());
   record->set_disk({}, folder_);
-  const auto broken = replica_.has_broken();
-  if (!broken || !*broken) return {};
+  if (!replica_.has_broken()) return {};
   const auto supervisor = replica_.find_supervisor();
   return supervisor ? send_signal(*supervisor, SIGUSR1) : Status();
 }

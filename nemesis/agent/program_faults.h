@@ -18,11 +18,6 @@
 
 namespace ordeal::agent {
 
-/// All faults of the clocks together: jumps and rates add up.
-[[nodiscard]] WantedClocks wanted_clocks(const std::vector<WantedFault>& faults);
-/// All faults of the disk together.
-[[nodiscard]] shim::Disk wanted_disk(const std::vector<WantedFault>& faults);
-
 /// The node's program, if it is one that a preloaded library does not reach.
 [[nodiscard]] std::optional<ProcessRef> find_traced(const Replica& node);
 
@@ -44,7 +39,7 @@ class ProgramFaults : public Mechanism {
 
   [[nodiscard]] std::string_view name() const override { return "program"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override;
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override;
   [[nodiscard]] Status check(const WantedFault& fault, const std::vector<WantedFault>&) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
@@ -66,8 +61,6 @@ class ProgramFaults : public Mechanism {
   [[nodiscard]] FaultSeen look(const WantedFault& fault, const shim::Record& record);
   /// Whether the processes that serve have the false time, and not only others beside them.
   [[nodiscard]] Status check_servers(const shim::Readers& readers, Before& before) const;
-  /// A failing disk may have ended the replica, which then waits for somebody to start it.
-  [[nodiscard]] Status start_broken() const;
   /// Has a tracer follow the record for a program that the library does not reach.
   [[nodiscard]] Status trace(const std::vector<WantedFault>& faults);
 

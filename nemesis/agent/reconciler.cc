@@ -39,10 +39,8 @@ std::optional<MonotonicTime> Reconciler::next_deadline() const {
 std::vector<WantedFault> Reconciler::wanted(const std::vector<FaultKind>& kinds) const {
   std::vector<WantedFault> wanted;
   for (const auto& [name, entry] : faults_) {
-    const bool ours = std::any_of(kinds.begin(), kinds.end(), [&body = entry.body](const FaultKind& kind) {
-      return kind.name == body.kind;
-    });
-    if (ours) wanted.push_back({name, entry.body, entry.deadline});
+    if (std::ranges::count(kinds, entry.body.kind, &FaultKind::name) > 0)
+      wanted.push_back({name, entry.body, entry.deadline});
   }
   return wanted;
 }

@@ -79,10 +79,8 @@ Status Replica::stop(const ProcessRef& replica) const {
 Status Replica::resume(const ProcessRef& replica) const {
   if (Status sent = resume_family(replica); !sent) return sent;
   const auto runs = [&] {
-    const std::vector<ProcessRef> family = family_of(replica);
-    return std::none_of(family.begin(), family.end(), [](const ProcessRef& process) {
-      const std::vector<char> states = thread_states(process.pid);
-      return std::find(states.begin(), states.end(), 'T') != states.end();
+    return std::ranges::none_of(family_of(replica), [](const ProcessRef& process) {
+      return std::ranges::count(thread_states(process.pid), 'T') > 0;
     });
   };
   if (wait_until(runs, kStopLimit)) return {};
@@ -109,10 +107,9 @@ Status Replica::start() const {
                                                  to_text(kStartLimit), find_replica().error().message)};
 }
 
-Result<bool> Replica::has_broken() const {
+bool Replica::has_broken() const {
   const auto file = read_pid_file();
-  if (!file) return file.error();
-  return file->has_exited();
+  return file && file->has_exited();
 }
 
 Result<ReplicaObservation> Replica::observe() const {

@@ -48,8 +48,8 @@ class Replica {
   /// SIGUSR1 to the supervisor until a replica has started. One that runs already needs nothing.
   [[nodiscard]] Status start() const;
 
-  /// It has ended, and not by SIGKILL.
-  [[nodiscard]] Result<bool> has_broken() const;
+  /// The pid file says that it has ended, and not by SIGKILL.
+  [[nodiscard]] bool has_broken() const;
 
   [[nodiscard]] Result<ReplicaObservation> observe() const;
 

@@ -45,14 +45,11 @@ PowerShape power_shape(const std::vector<WantedFault>& faults) {
                           : find_power_shape(shape->get_string()).value_or(PowerShape::kPlain);
 }
 
-Result<boost::json::object> read_power(JsonObject& body) {
-  if (!body.has(kShape)) return boost::json::object();
-  const auto shape = body.text(kShape);
-  if (!shape) return shape.error();
-  if (!find_power_shape(*shape)) return invalid_argument("shape must be torn or strict");
-  const auto seed = body.integer_or(kSeed, 0, INT64_MAX, 0);
-  if (!seed) return seed.error();
-  return boost::json::object{{kShape, *shape}, {kSeed, *seed}};
+boost::json::object read_power(JsonObject& body) {
+  if (!body.has(kShape)) return {};
+  const std::string shape = body.text(kShape);
+  if (!find_power_shape(shape)) body.refuse("shape must be torn or strict");
+  return {{kShape, shape}, {kSeed, body.integer_or(kSeed, 0, INT64_MAX, 0)}};
 }
 
 /// How long the replica may take to end. Zero: a fault wants it to die at once, or none wants it dead.
@@ -60,8 +57,7 @@ Duration least_grace(const std::vector<WantedFault>& faults) {
   std::optional<std::int64_t> least;
   for (const WantedFault& fault : faults) {
     if (!is_kill(fault)) continue;
-    const boost::json::value* given = fault.body.members.if_contains(kGrace);
-    const std::int64_t grace = given == nullptr ? 0 : given->get_int64();
+    const std::int64_t grace = fault.number_or(kGrace, 0);
     least = std::min(least.value_or(grace), grace);
   }
   return milliseconds(least.value_or(0));
@@ -72,27 +68,15 @@ std::uint32_t least_share(const std::vector<WantedFault>& faults) {
   std::int64_t least = 0;
   for (const WantedFault& fault : faults) {
     if (fault.body.kind != kCpu) continue;
-    const auto* fine = fault.body.members.if_contains(kFineShare);
-    const std::int64_t share =
-        fine != nullptr ? fine->get_int64() : fault.body.members.at(kShare).get_int64() * 10'000;
+    const std::int64_t share = fault.number_or(kFineShare, fault.number_or(kShare, 0) * 10'000);
     least = least == 0 ? share : std::min(least, share);
   }
   return static_cast<std::uint32_t>(least);
 }
 
-Result<ProcessRef> read_process(JsonObject& object, const std::string& name) {
-  const auto pid = object.integer(name + "_pid", 0, INT32_MAX);
-  if (!pid) return pid.error();
-  const auto start = object.integer(name + "_start_ticks", 0, INT64_MAX);
-  if (!start) return start.error();
-  return ProcessRef{static_cast<pid_t>(*pid), static_cast<std::uint64_t>(*start)};
-}
-
-/// A process that is gone, or none, needs no signal.
-Status signal_if_there(const ProcessRef& process, int signal) {
-  if (process.pid == 0) return {};
-  Status sent = send_signal(process, signal);
-  return !sent && sent.error().code == ErrorCode::kNotFound ? Status() : sent;
+ProcessRef read_process(JsonObject& object, const std::string& name) {
+  return {static_cast<pid_t>(object.integer(name + "_pid", 0, INT32_MAX)),
+          static_cast<std::uint64_t>(object.integer(name + "_start_ticks", 0, INT64_MAX))};
 }
 
 Error not_seen(std::string why) {
@@ -135,32 +119,21 @@ std::string undo_text(const ReplicaUndo& undo) {
 }
 
 Result<ReplicaUndo> parse_undo(std::string_view text) {
-  auto object = JsonObject::parse(text);
-  if (!object) return object.error();
-  const auto paused = read_process(*object, "paused");
-  if (!paused) return paused.error();
-  const auto supervisor = read_process(*object, "supervisor");
-  if (!supervisor) return supervisor.error();
-  const auto silenced = object->flag_or("silenced", false);
-  if (!silenced) return silenced.error();
-  if (Status finished = object->finish(); !finished) return finished.error();
-  return ReplicaUndo{*paused, *supervisor, *silenced};
+  JsonObject object = JsonObject::parse(text);
+  return object.finish(ReplicaUndo{read_process(object, "paused"), read_process(object, "supervisor"),
+                                   object.flag("silenced")});
 }
 
-Result<boost::json::object> ReplicaFaults::read(std::string_view kind, JsonObject& body) const {
+boost::json::object ReplicaFaults::read(std::string_view kind, JsonObject& body) const {
   if (kind == kKill) {
-    const auto clean = body.flag_or(kClean, false);
-    if (!clean) return clean.error();
-    const auto grace = body.integer_or(kGrace, 1, kGraceMsMax, kGraceMsUsual);
-    if (!grace) return grace.error();
-    return *clean ? boost::json::object{{kClean, true}, {kGrace, *grace}} : boost::json::object();
+    const bool clean = body.flag(kClean);
+    const std::int64_t grace = body.integer_or(kGrace, 1, kGraceMsMax, kGraceMsUsual);
+    return clean ? boost::json::object{{kClean, true}, {kGrace, grace}} : boost::json::object();
   }
   if (kind == kPower) return read_power(body);
-  if (kind != kCpu) return boost::json::object();
-  const bool is_fine = body.has(kFineShare);
-  const auto share = is_fine ? body.integer(kFineShare, 1000, 1'000'000) : body.integer(kShare, 1, 100);
-  if (!share) return share.error();
-  return boost::json::object{{is_fine ? kFineShare : kShare, *share}};
+  if (kind != kCpu) return {};
+  if (body.has(kFineShare)) return {{kFineShare, body.integer(kFineShare, 1000, 1'000'000)}};
+  return {{kShare, body.integer(kShare, 1, 100)}};
 }
 
 Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFault>& others) const {
@@ -176,8 +149,7 @@ Status ReplicaFaults::set(const std::vector<WantedFault>& faults, const Guard& g
   // system's fault.
   power_.begin();
   wanted_ = faults;
-  if (!faults.empty()) deadline_ = {};
-  for (const WantedFault& fault : faults) deadline_ = std::max(deadline_, fault.deadline);
+  if (!faults.empty()) deadline_ = last_deadline(faults);
   if (Status killed = finish_kill(); !killed) return killed;
   const ReplicaTarget target = replica_target(faults);
   const std::uint32_t share = target == ReplicaTarget::kRunning ? least_share(faults) : 0;
@@ -215,9 +187,8 @@ Status ReplicaFaults::keep_power_off(const Guard& guard) {
   if (Status held = hold_silence(guard); !held) return held;
   if (loss_) return {};
   silence_.forget_connections();
-  const boost::json::value* seed = std::ranges::find_if(wanted_, is_power)->body.members.if_contains(kSeed);
-  auto loss =
-      power_.strike(power_shape(wanted_), Rng(seed == nullptr ? 0 : seed->to_number<std::uint64_t>()));
+  const std::int64_t seed = std::ranges::find_if(wanted_, is_power)->number_or(kSeed, 0);
+  auto loss = power_.strike(power_shape(wanted_), Rng(static_cast<std::uint64_t>(seed)));
   if (!loss) return loss.error();
   loss_ = *std::move(loss);
   (*loss_)["silent"] = undo_.silenced ? 1 : 0;
@@ -279,8 +250,7 @@ Status ReplicaFaults::kill(const Guard& guard) {
   const auto supervisor = replica_.find_supervisor();
   const bool power_off = std::ranges::any_of(wanted_, is_power);
   // One that has exited by itself is as a kill leaves it, and the heal starts it.
-  if (const auto exited = replica_.has_broken();
-      !replica && supervisor && exited && *exited && !power_off && least_grace(wanted_) == Duration()) {
+  if (!replica && supervisor && replica_.has_broken() && !power_off && least_grace(wanted_) == Duration()) {
     undo_.supervisor = *supervisor;
     in_force_ = ReplicaTarget::kDead;
     return {};

@@ -45,7 +45,7 @@ class ReplicaFaults : public Mechanism {
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
     return {{"kill"}, {"power", {}, power_.possible()}, {"pause"}, {"cpu"}};
   }
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override;
   /// Refuses a pause while another fault keeps the replica dead.
   [[nodiscard]] Status check(const WantedFault& fault, const std::vector<WantedFault>& others) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;

@@ -33,12 +33,9 @@ void RequestResets::Counts::add(const ListedChain& chain) {
   }
 }
 
-Result<boost::json::object> RequestResets::read(std::string_view, JsonObject& body) const {
-  const bool is_fine = body.has(kFineResetShare);
-  const char* const name = is_fine ? kFineResetShare : kResetShare;
-  const auto share = body.integer(name, 1, is_fine ? 1'000'000 : 100);
-  if (!share) return share.error();
-  return boost::json::object{{name, *share}};
+boost::json::object RequestResets::read(std::string_view, JsonObject& body) const {
+  if (body.has(kFineResetShare)) return {{kFineResetShare, body.integer(kFineResetShare, 1, 1'000'000)}};
+  return {{kResetShare, body.integer(kResetShare, 1, 100)}};
 }
 
 std::vector<std::string> RequestResets::request_matches() const {
@@ -79,7 +76,7 @@ std::vector<std::string> RequestResets::rules(Family family, MonotonicTime deadl
 }
 
 Status RequestResets::set(const std::vector<WantedFault>& faults, const Guard& guard) {
-  UndoNote note{"rules", {}, /*lasting=*/true};
+  const UndoNote note{"rules", last_deadline(faults), /*lasting=*/true};
   if (faults.empty()) {
     if (wanted_.empty()) return {};
     if (Status undone = undo(note.what); !undone) return undone;
@@ -88,7 +85,6 @@ Status RequestResets::set(const std::vector<WantedFault>& faults, const Guard& g
     return guard({});
   }
   wanted_ = faults;
-  for (const WantedFault& fault : faults) note.deadline = std::max(note.deadline, fault.deadline);
   if (Status guarded = guard(note); !guarded) return guarded;
   for (const Family family : families_) {
     const auto before = reset_chains().write(family, {{kResetChain, rules(family, note.deadline)}});

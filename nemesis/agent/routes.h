@@ -34,20 +34,25 @@ class Routes {
 
  private:
   void dispatch(const HttpRequest& request, const HttpServer::Reply& reply);
-  void faults(const HttpRequest& request, const HttpServer::Reply& reply);
+  // Each requires a method that its target accepts.
   void fault(const HttpRequest& request, const std::string& id, const HttpServer::Reply& reply);
   void lease(const HttpRequest& request, const HttpServer::Reply& reply);
   void probe(const HttpRequest& request, const HttpServer::Reply& reply);
   void peers(const HttpRequest& request, const HttpServer::Reply& reply);
   void copy(const HttpRequest& request, const HttpServer::Reply& reply);
-  void ready(const HttpRequest& request, const HttpServer::Reply& reply);
-  void sync(const HttpRequest& request, const HttpServer::Reply& reply);
   void file_calls(const HttpRequest& request, const HttpServer::Reply& reply);
-  void connections(const HttpRequest& request, const HttpServer::Reply& reply);
+  void connections(const HttpServer::Reply& reply);
   void resolve(const HttpRequest& request, const HttpServer::Reply& reply);
-  void quit(const HttpRequest& request, const HttpServer::Reply& reply);
+  void quit(const HttpServer::Reply& reply);
   /// Answers with what `work` gives on the worker thread.
-  void answer(std::function<HttpResponse()> work, const HttpServer::Reply& reply);
+  void answer(const HttpServer::Reply& reply, std::function<HttpResponse()> work);
+
+  // These run on the worker thread.
+  [[nodiscard]] HttpResponse list_faults();
+  [[nodiscard]] HttpResponse remove_faults();
+  [[nodiscard]] HttpResponse ready() const;
+  [[nodiscard]] HttpResponse sync() const;
+  [[nodiscard]] HttpResponse metrics();
 
   const Options& options_;
   Service& service_;

@@ -1,6 +1,7 @@
 #include "nemesis/agent/silence.h"
 
 #include "nemesis/agent/chain.h"
+#include "nemesis/agent/sockets.h"
 #include "os/clocks.h"
 #include "os/fd.h"
 
@@ -22,31 +23,6 @@ constexpr const char* kSilenceChain = "ORDEAL_OUT";
 
 ChainSet silence_chains() {
   return {"filter", {{kSilenceChain, "OUTPUT"}}};
-}
-
-/// See sock_diag(7).
-bool ask_about_sockets(const os::Fd& link, std::uint16_t verb, int flags, const inet_diag_req_v2& sockets) {
-  struct {
-    nlmsghdr header;
-    inet_diag_req_v2 body;
-  } request{{sizeof request, verb, static_cast<std::uint16_t>(NLM_F_REQUEST | flags), 0, 0}, sockets};
-  return send(link.get(), &request, sizeof request, 0) == sizeof request;
-}
-
-std::vector<inet_diag_msg> list_tcp_sockets(const os::Fd& link, const inet_diag_req_v2& wanted) {
-  std::vector<inet_diag_msg> found;
-  if (!ask_about_sockets(link, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, wanted)) return found;
-  std::vector<char> buffer(64 << 10);
-  for (ssize_t size = 0; (size = recv(link.get(), buffer.data(), buffer.size(), 0)) > 0;) {
-    nlmsghdr header{};
-    for (std::size_t at = 0; at + sizeof header <= static_cast<std::size_t>(size);
-         at += NLMSG_ALIGN(header.nlmsg_len)) {
-      std::memcpy(&header, &buffer[at], sizeof header);
-      if (header.nlmsg_type != SOCK_DIAG_BY_FAMILY) return found;  // The end, or an error.
-      std::memcpy(&found.emplace_back(), &buffer[at + sizeof header], sizeof(inet_diag_msg));
-    }
-  }
-  return found;
 }
 
 }  // namespace
@@ -91,7 +67,9 @@ void Silence::forget_connections() const {
     request.sdiag_protocol = IPPROTO_TCP;
     for (const int state : {TCP_FIN_WAIT1, TCP_FIN_WAIT2, TCP_CLOSING, TCP_LAST_ACK, TCP_TIME_WAIT})
       request.idiag_states |= 1U << state;
-    for (const inet_diag_msg& closed : list_tcp_sockets(link, request)) {
+    std::vector<inet_diag_msg> found;
+    list_sockets(link, request, found);
+    for (const inet_diag_msg& closed : found) {
       if (closed.idiag_inode != 0 || std::to_string(ntohs(closed.id.idiag_sport)) == settings_.agent_port)
         continue;
       request.id = closed.id;

@@ -92,14 +92,30 @@ std::vector<SocketEntry> read_socket_tables(const std::vector<std::string>& name
 /// /proc/net/tcp walks the hash table of all connections on the machine, which takes milliseconds. False: the
 /// kernel lacks sock_diag.
 bool add_tcp_listeners(std::uint8_t family, std::vector<SocketEntry>& sockets) {
-  struct Request {
+  const os::Fd link(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
+  std::vector<inet_diag_msg> listeners;
+  if (!list_sockets(link, {family, IPPROTO_TCP, 0, 0, 1U << TCP_LISTEN, {}}, listeners)) return false;
+  for (const inet_diag_msg& found : listeners) {
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    const std::string_view local = inet_ntop(family, found.id.idiag_src, text.data(), text.size());
+    const bool is_loopback = local == "::1" || local.starts_with("127.") || local.starts_with("::ffff:127.");
+    sockets.push_back({true, is_loopback, ntohs(found.id.idiag_sport), "", found.idiag_inode});
+  }
+  return true;
+}
+
+}  // namespace
+
+bool ask_about_sockets(const os::Fd& link, std::uint16_t verb, int flags, const inet_diag_req_v2& sockets) {
+  struct {
     nlmsghdr header;
     inet_diag_req_v2 body;
-  };
-  const Request request{{sizeof(Request), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0},
-                        {family, IPPROTO_TCP, 0, 0, 1U << TCP_LISTEN, {}}};
-  const os::Fd link(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
-  if (send(link.get(), &request, sizeof request, 0) < 0) return false;
+  } request{{sizeof request, verb, static_cast<std::uint16_t>(NLM_F_REQUEST | flags), 0, 0}, sockets};
+  return send(link.get(), &request, sizeof request, 0) == sizeof request;
+}
+
+bool list_sockets(const os::Fd& link, const inet_diag_req_v2& wanted, std::vector<inet_diag_msg>& found) {
+  if (!ask_about_sockets(link, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, wanted)) return false;
   std::array<char, 32768> buffer{};
   for (ssize_t size = 0; (size = recv(link.get(), buffer.data(), buffer.size(), 0)) > 0;) {
     nlmsghdr header{};
@@ -110,19 +126,11 @@ bool add_tcp_listeners(std::uint8_t family, std::vector<SocketEntry>& sockets) {
         std::memcpy(&error, at + sizeof header, sizeof error);
         return header.nlmsg_type == NLMSG_DONE && error == 0;
       }
-      inet_diag_msg found{};
-      std::memcpy(&found, at + sizeof header, sizeof found);
-      std::array<char, INET6_ADDRSTRLEN> text{};
-      const std::string_view local = inet_ntop(family, found.id.idiag_src, text.data(), text.size());
-      const bool is_loopback =
-          local == "::1" || local.starts_with("127.") || local.starts_with("::ffff:127.");
-      sockets.push_back({true, is_loopback, ntohs(found.id.idiag_sport), "", found.idiag_inode});
+      std::memcpy(&found.emplace_back(), at + sizeof header, sizeof(inet_diag_msg));
     }
   }
   return false;
 }
-
-}  // namespace
 
 std::vector<SocketEntry> parse_sockets(std::string_view table, bool udp) {
   std::vector<SocketEntry> sockets;
@@ -174,7 +182,7 @@ PeerConnections count_peer_connections(const std::vector<SocketEntry>& sockets, 
   std::set<std::string> addresses;
   for (const auto& [node, peer] : peers) {
     if (node == self) continue;
-    for (const Family family : kFamilies) addresses.insert(peer.of(family).begin(), peer.of(family).end());
+    for (std::string& address : peer.all()) addresses.insert(std::move(address));
   }
   PeerConnections found;
   for (const SocketEntry& socket : sockets) {

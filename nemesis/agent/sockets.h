@@ -5,6 +5,7 @@
 #include "common/time.h"
 #include "nemesis/agent/peers.h"
 #include "nemesis/agent/proc.h"
+#include "os/fd.h"
 
 #include <cstdint>
 #include <optional>
@@ -12,6 +13,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include <linux/inet_diag.h>
 
 namespace ordeal::agent {
 
@@ -32,6 +35,10 @@ struct SocketEntry {
 [[nodiscard]] std::vector<SocketEntry> read_sockets();
 /// Only those that listen, which is far cheaper.
 [[nodiscard]] std::vector<SocketEntry> read_listeners();
+/// Appends the sockets that sock_diag(7) lists for this request. False: the list may lack some.
+bool list_sockets(const os::Fd& link, const inet_diag_req_v2& wanted, std::vector<inet_diag_msg>& found);
+/// Sends one request of sock_diag(7).
+bool ask_about_sockets(const os::Fd& link, std::uint16_t verb, int flags, const inet_diag_req_v2& sockets);
 /// Those that other machines can connect to.
 [[nodiscard]] std::set<std::uint16_t> listening_tcp_ports();
 

@@ -48,8 +48,7 @@ Status TargetFaults::set(const std::vector<WantedFault>& faults, const Guard& gu
   if (in_force_ == ReplicaTarget::kDead) return {};
   const auto holder = holder_.start();
   if (!holder) return holder.error();
-  UndoNote note{fmt::format("{} {}", holder->pid, holder->start_ticks), {}};
-  for (const WantedFault& fault : faults) note.deadline = std::max(note.deadline, fault.deadline);
+  const UndoNote note{fmt::format("{} {}", holder->pid, holder->start_ticks), last_deadline(faults)};
   if (Status guarded = guard(note); !guarded) return guarded;
   if (in_force_ == wanted) return {};
   if (Status held = holder_.hold(target_, wanted == ReplicaTarget::kDead); !held) return held;
@@ -74,8 +73,7 @@ Result<std::map<std::string, FaultSeen>> TargetFaults::observe() {
 Status TargetFaults::undo(std::string_view what) const {
   ProcessRef holder;
   std::istringstream(std::string(what)) >> holder.pid >> holder.start_ticks;
-  const Status sent = send_signal(holder, SIGKILL);
-  return !sent && sent.error().code == ErrorCode::kNotFound ? Status() : sent;
+  return signal_if_there(holder, SIGKILL);
 }
 
 }  // namespace ordeal::agent

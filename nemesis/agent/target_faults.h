@@ -20,9 +20,7 @@ class TargetFaults : public Mechanism {
 
   [[nodiscard]] std::string_view name() const override { return "target"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override;
-  [[nodiscard]] Result<boost::json::object> read(std::string_view, JsonObject&) const override {
-    return boost::json::object();
-  }
+  [[nodiscard]] boost::json::object read(std::string_view, JsonObject&) const override { return {}; }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   /// Ends the holder of an agent that hangs.

@@ -3,6 +3,7 @@
 #include "nemesis/agent/json.h"
 #include "nemesis/agent/proc.h"
 #include "os/fd.h"
+#include "os/json.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -34,9 +35,8 @@ std::string undo_file_text(const UndoList& list) {
 }
 
 Result<UndoList> parse_undo_file(std::string_view text) {
-  boost::system::error_code error;
-  const boost::json::value value = boost::json::parse({text.data(), text.size()}, error);
-  if (error || !value.is_object()) return invalid_argument("expected a JSON object");
+  const boost::json::value value = os::read_json(text);
+  if (!value.is_object()) return invalid_argument("expected a JSON object");
   if (value.get_object().contains("paused_pid")) return UndoList{{"replica", {std::string(text), {}, true}}};
   UndoList list;
   for (const auto& note : value.get_object()) {

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <sys/syscall.h>
 #include <boost/json/value.hpp>
+#include <boost/json/value_from.hpp>
 
 #include <sys/stat.h>
 #include <algorithm>
@@ -19,14 +20,6 @@ namespace {
 constexpr std::int64_t kAllCallsPpm = 1'000'000;
 /// A disk fills up over time: a program that looks for room sees that there is none before a write fails.
 constexpr Duration kFillingUp = seconds(1);
-
-bool has_member(const WantedFault& fault, const char* name) {
-  return fault.body.members.contains(name);
-}
-
-std::int64_t member_or(const WantedFault& fault, const char* name, std::int64_t otherwise) {
-  return has_member(fault, name) ? fault.body.members.at(name).get_int64() : otherwise;
-}
 
 /// 0: it cannot be cut.
 std::int64_t part_of_write(const FileCall& call, bool is_full) {
@@ -56,35 +49,27 @@ std::int64_t short_write_bytes(ByteRange write, std::int64_t file_size, bool is_
   return to_sector < size && !is_full ? to_sector : 0;
 }
 
-Result<boost::json::object> read_disk_fault(JsonObject& body) {
+boost::json::object read_disk_fault(JsonObject& body) {
   boost::json::object members;
   for (const char* name : kDiskEffects) {
-    const auto is_set = body.flag_or(name, false);
-    if (!is_set) return is_set.error();
-    if (*is_set) members[name] = true;
+    if (body.flag(name)) members[name] = true;
   }
   if (members.empty() && !body.has("sync_delay_us"))
-    return invalid_argument(
-        "needs at least one of sync_delay_us, full, sync_fails, calls_fail, reads_fail, cuts_writes");
+    body.refuse("needs at least one of sync_delay_us, full, sync_fails, calls_fail, reads_fail, cuts_writes");
   for (const auto& [name, most] : {std::pair("sync_delay_us", seconds(60).us()),
                                    {"share_ppm", kAllCallsPpm},
                                    {"calls_max", INT64_MAX},
                                    {"seed", INT64_MAX}}) {
-    const auto number = body.integer_or(name, 1, most, 0);
-    if (!number) return number.error();
-    if (*number != 0) members[name] = *number;
+    if (body.has(name)) members[name] = body.integer(name, 1, most);
   }
-  if (!body.has("files")) return members;
-  const auto files = body.texts("files");
-  if (!files) return files.error();
-  members["files"] = boost::json::array(files->begin(), files->end());
+  if (body.has("files")) members["files"] = boost::json::value_from(body.texts("files"));
   return members;
 }
 
 bool needs_listener(const WantedFault& fault) {
   return std::ranges::any_of(
       std::array{"calls_fail", "reads_fail", "cuts_writes", "files", "share_ppm", "calls_max"},
-      [&](const char* name) { return has_member(fault, name); });
+      [&](const char* name) { return fault.has(name); });
 }
 
 bool CallFaults::set(const std::vector<WantedFault>& faults) {
@@ -93,7 +78,7 @@ bool CallFaults::set(const std::vector<WantedFault>& faults) {
   });
   bool any_new = false;
   for (const WantedFault& fault : faults) {
-    const Rng rng(static_cast<std::uint64_t>(member_or(fault, "seed", fault.deadline.ns())));
+    const Rng rng(static_cast<std::uint64_t>(fault.number_or("seed", fault.deadline.ns())));
     const auto [active, is_new] = faults_.try_emplace(fault.id, Active{fault, rng});
     active->second.wanted = fault;
     active->second.is_new = is_new;
@@ -108,12 +93,11 @@ bool CallFaults::is_chosen(Active& fault, const FileCall& call) {
   const auto matches = [&](const boost::json::value& pattern) {
     return matches_file_pattern(std::string(pattern.get_string()), call.path);
   };
-  if (has_member(wanted, "files") &&
-      std::ranges::none_of(wanted.body.members.at("files").get_array(), matches))
+  if (wanted.has("files") && std::ranges::none_of(wanted.body.members.at("files").get_array(), matches))
     return false;
-  if (std::cmp_greater_equal(fault.struck, member_or(wanted, "calls_max", INT64_MAX))) return false;
+  if (std::cmp_greater_equal(fault.struck, wanted.number_or("calls_max", INT64_MAX))) return false;
   return fault.struck == 0 ||
-         fault.rng.chance(static_cast<std::uint64_t>(member_or(wanted, "share_ppm", kAllCallsPpm)),
+         fault.rng.chance(static_cast<std::uint64_t>(wanted.number_or("share_ppm", kAllCallsPpm)),
                           kAllCallsPpm);
 }
 
@@ -121,14 +105,14 @@ bool CallFaults::strike(Active& fault, const FileCall& call, bool is_held, CallF
   const WantedFault& wanted = fault.wanted;
   const bool is_sync = waits_for_disk(call);
   const bool is_read = call.kind == FileCallKind::kRead;
-  const std::int64_t slowest = microseconds(member_or(wanted, "sync_delay_us", 0)).ns();
+  const std::int64_t slowest = microseconds(wanted.number_or("sync_delay_us", 0)).ns();
   const bool is_slow = slowest > 0 && (is_sync || is_held);
-  const bool fails = has_member(wanted, is_read ? "reads_fail" : "calls_fail") ||
-                     (has_member(wanted, "sync_fails") && is_sync);
-  const bool is_full = has_member(wanted, "full") && (needs_space(call) || (is_held && !is_read));
+  const bool fails =
+      wanted.has(is_read ? "reads_fail" : "calls_fail") || (wanted.has("sync_fails") && is_sync);
+  const bool is_full = wanted.has("full") && (needs_space(call) || (is_held && !is_read));
   // A fault that may strike only one call must still make that one fail.
-  const bool fills_up = is_full && fault.short_writes == 0 && member_or(wanted, "calls_max", 0) != 1;
-  const std::int64_t part = fills_up || has_member(wanted, "cuts_writes") ? part_of_write(call, is_full) : 0;
+  const bool fills_up = is_full && fault.short_writes == 0 && wanted.number_or("calls_max", 0) != 1;
+  const std::int64_t part = fills_up || wanted.has("cuts_writes") ? part_of_write(call, is_full) : 0;
   if ((!is_slow && !fails && !is_full && part == 0) || !is_chosen(fault, call)) return false;
   ++fault.struck;
   if (is_slow) {
@@ -149,7 +133,7 @@ std::optional<CallFate> CallFaults::judge(const FileCall& call, MonotonicTime no
   bool is_struck = false;
   for (auto& [id, fault] : faults_) {
     if (now >= fault.wanted.deadline || call.path.empty() || (is_held && !fault.is_new)) continue;
-    if (has_member(fault.wanted, "full") && !needs_listener(fault.wanted)) {
+    if (fault.wanted.has("full") && !needs_listener(fault.wanted)) {
       if (call.kind == FileCallKind::kSpace) {
         ++fault.refusals_of_space;
         fate.finds_no_space = is_struck = true;
@@ -169,10 +153,10 @@ FaultSeen CallFaults::observe(const std::string& fault) const {
   const WantedFault& wanted = active.wanted;
   FaultSeen seen;
   const char* what = "made a call that it applies to";
-  if (has_member(wanted, "full")) {
+  if (wanted.has("full")) {
     what = "tried to use more disk space";
     seen.counters = {{"refused", active.struck + active.refusals_of_space}};
-  } else if (has_member(wanted, "sync_delay_us") || has_member(wanted, "sync_fails")) {
+  } else if (wanted.has("sync_delay_us") || wanted.has("sync_fails")) {
     what = "synced a file";
     const auto syncs = static_cast<std::int64_t>(active.struck);
     seen.counters = {{"syncs", syncs},
@@ -183,9 +167,9 @@ FaultSeen CallFaults::observe(const std::string& fault) const {
   if (active.short_writes > 0) seen.counters["short_writes"] = active.short_writes;
   if (active.struck + active.refusals_of_space == 0)
     seen.in_force =
-        Error{ErrorCode::kInternal,
-              std::string("the node's program has not ") + what + " since the fault was injected" +
-                  (has_member(wanted, "files") ? ", among those that `files` names" : "")};
+        Error{ErrorCode::kInternal, std::string("the node's program has not ") + what +
+                                        " since the fault was injected" +
+                                        (wanted.has("files") ? ", among those that `files` names" : "")};
   return seen;
 }
 

@@ -18,7 +18,7 @@ namespace ordeal::agent {
 inline constexpr std::array kDiskEffects = {"full", "sync_fails", "calls_fail", "reads_fail", "cuts_writes"};
 
 /// The members of a fault of the kind `disk`.
-[[nodiscard]] Result<boost::json::object> read_disk_fault(JsonObject& body);
+[[nodiscard]] boost::json::object read_disk_fault(JsonObject& body);
 /// Whether the preloaded library and the tracer cannot carry it out.
 [[nodiscard]] bool needs_listener(const WantedFault& fault);
 

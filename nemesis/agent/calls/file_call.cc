@@ -102,11 +102,6 @@ int flags_of_open(const FileCall& call, const os::FilteredCall& filtered) {
   return static_cast<int>(how.flags);
 }
 
-std::int64_t number_after(const std::string& text, std::string_view label, int base) {
-  const std::size_t at = text.find(label);
-  return at == std::string::npos ? 0 : std::strtoll(text.c_str() + at + label.size(), nullptr, base);
-}
-
 /// Negative: it writes at the descriptor's position.
 std::int64_t offset_of_write(const FileCall& call) {
   const int number = call.seen.data.nr;
@@ -238,8 +233,8 @@ bool waits_for_disk(const FileCall& call) {
 }
 
 CallerDescriptor caller_descriptor(const FileCall& call) {
-  const auto status = read_small_file(fmt::format("/proc/{}/status", call.thread()));
-  return {static_cast<pid_t>(status ? number_after(*status, "\nTgid:", 10) : 0), descriptor_of(call)};
+  return {static_cast<pid_t>(number_in_file(fmt::format("/proc/{}/status", call.thread()), "\nTgid:")),
+          descriptor_of(call)};
 }
 
 bool may_be_under_way(const seccomp_notif& seen) {

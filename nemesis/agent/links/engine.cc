@@ -171,8 +171,7 @@ void Engine::take(std::uint32_t id, std::span<const std::uint8_t> packet) {
 
 void Engine::let_go(const Held& held) {
   if (held.copy) return queue_.inject(held.bytes);
-  if (held.bytes.empty()) return queue_.accept(held.id);
-  queue_.accept_changed(held.id, held.bytes);
+  queue_.accept(held.id, held.bytes);
 }
 
 void Engine::let_go_due(MonotonicTime now) {
@@ -185,14 +184,10 @@ void Engine::let_go_due(MonotonicTime now) {
 
 /// Everything of this peer, in the order in which it would have gone.
 void Engine::release(NodeId peer) {
-  for (auto it = held_.begin(); it != held_.end();) {
-    if (it->second.peer != peer) {
-      ++it;
-      continue;
-    }
-    let_go(it->second);
-    it = held_.erase(it);
+  for (const auto& [due, held] : held_) {
+    if (held.peer == peer) let_go(held);
   }
+  std::erase_if(held_, [peer](const auto& entry) { return entry.second.peer == peer; });
   for (const Held& held : stuck_) {
     if (held.peer == peer) let_go(held);
   }
@@ -218,9 +213,7 @@ void Engine::refresh(MonotonicTime now) {
 }
 
 Status Engine::set_links(std::vector<LinkFault> links) {
-  const bool doubles = std::any_of(links.begin(), links.end(),
-                                   [](const LinkFault& link) { return link.weather.duplicates > 0; });
-  if (doubles) {
+  if (std::ranges::any_of(links, [](const LinkFault& link) { return link.weather.duplicates > 0; })) {
     if (Status allowed = queue_.allow_copies(); !allowed) return allowed;
   }
   std::erase_if(changed_, [&](const auto& count) {

@@ -4,6 +4,7 @@
 #include "nemesis/agent/links/engine_wire.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
+#include "os/json.h"
 #include "os/process.h"
 #include "os/spawn.h"
 
@@ -63,16 +64,12 @@ Result<boost::json::object> EngineProcess::ask(const std::string& message) {
       static_cast<ssize_t>(message.size()))
     return gone(fmt::format("has ended: {}", std::strerror(errno)));
   pollfd polled{socket_.get(), POLLIN, 0};
-  int ready = 0;
-  while ((ready = poll(&polled, 1, kAnswerLimitMs)) < 0 && errno == EINTR) {
-  }
-  if (ready <= 0) return gone("does not answer");
+  if (TEMP_FAILURE_RETRY(poll(&polled, 1, kAnswerLimitMs)) <= 0) return gone("does not answer");
   std::string text(kEngineMessageMax, '\0');
   const ssize_t size = recv(socket_.get(), text.data(), text.size(), 0);
   if (size <= 0) return gone("has ended");
-  boost::system::error_code error;
-  const auto value = boost::json::parse({text.data(), static_cast<std::size_t>(size)}, error);
-  if (error || !value.is_object()) return gone("sent invalid JSON");
+  const boost::json::value value = os::read_json({text.data(), static_cast<std::size_t>(size)});
+  if (!value.is_object()) return gone("sent invalid JSON");
   const auto* refusal = value.get_object().if_contains("error");
   if (refusal == nullptr) return value.get_object();
   return Error{ErrorCode::kUnsupported,

@@ -1,43 +1,33 @@
 #include "nemesis/agent/links/engine_wire.h"
 
+#include "os/json.h"
+
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <boost/json/value_from.hpp>
 
 namespace ordeal::agent {
 namespace {
 
 Result<LinkFault> read_link(const boost::json::value& value) {
-  auto object = JsonObject::parse(boost::json::serialize(value));
-  if (!object) return object.error();
-  const auto peer = object->text("peer");
-  if (!peer) return peer.error();
-  const auto addresses = object->texts("addresses");
-  if (!addresses) return addresses.error();
-  const auto deadline = object->integer("deadline_ns", INT64_MIN, INT64_MAX);
-  if (!deadline) return deadline.error();
-  const auto probe_port = object->integer_or("probe_port", 0, UINT16_MAX, 0);
-  if (!probe_port) return probe_port.error();
-  const auto fault = object->text("fault");
-  if (!fault) return fault.error();
-  const auto texts = object->texts("remotes");
-  if (!texts) return texts.error();
-  std::vector<Remote> remotes;
-  for (const std::string& text : *texts) {
+  if (!value.is_object()) return invalid_argument("expected a JSON object");
+  JsonObject object(value.get_object());
+  LinkFault link;
+  link.peer = parse_node_name(object.text("peer"));
+  link.addresses = object.texts("addresses");
+  link.deadline = MonotonicTime(object.integer("deadline_ns", INT64_MIN, INT64_MAX));
+  link.probe_port = static_cast<std::uint16_t>(object.integer_or("probe_port", 0, UINT16_MAX, 0));
+  link.fault = object.text("fault");
+  for (const std::string& text : object.texts("remotes")) {
     auto remote = parse_remote(text);
     if (!remote) return remote.error();
-    remotes.push_back(*std::move(remote));
+    link.remotes.push_back(*std::move(remote));
   }
-  const auto weather = read_weather(*object);
-  if (!weather) return weather.error();
-  return LinkFault{parse_node_name(*peer),
-                   *addresses,
-                   *weather,
-                   MonotonicTime(*deadline),
-                   static_cast<std::uint16_t>(*probe_port),
-                   *fault,
-                   std::move(remotes)};
+  link.weather = read_weather(object);
+  if (!object.status()) return object.status().error();
+  return link;
 }
 
 }  // namespace
@@ -47,9 +37,7 @@ std::string print_links(const std::vector<LinkFault>& links) {
   for (const LinkFault& link : links) {
     boost::json::object object = to_json(link.weather);
     object["peer"] = node_name(link.peer);
-    boost::json::array addresses;
-    for (const std::string& address : link.addresses) addresses.emplace_back(address);
-    object["addresses"] = std::move(addresses);
+    object["addresses"] = boost::json::value_from(link.addresses);
     boost::json::array& remotes = object["remotes"].emplace_array();
     for (const Remote& remote : link.remotes) remotes.emplace_back(with_port(remote.name, remote.port));
     object["deadline_ns"] = link.deadline.ns();
@@ -61,10 +49,8 @@ std::string print_links(const std::vector<LinkFault>& links) {
 }
 
 Result<std::optional<std::vector<LinkFault>>> parse_links(std::string_view text) {
-  boost::system::error_code error;
-  const boost::json::value root = boost::json::parse({text.data(), text.size()}, error);
-  if (error || !root.is_object())
-    return invalid_argument("a message to the packet engine is not a JSON object");
+  const boost::json::value root = os::read_json(text);
+  if (!root.is_object()) return invalid_argument("a message to the packet engine is not a JSON object");
   const auto* links = root.get_object().if_contains("links");
   if (links == nullptr) return std::optional<std::vector<LinkFault>>();
   if (!links->is_array()) return invalid_argument("links must be an array");

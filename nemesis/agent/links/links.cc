@@ -1,6 +1,7 @@
 #include "nemesis/agent/links/links.h"
 
 #include "nemesis/agent/links/queue_rules.h"
+#include "os/json.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
@@ -13,20 +14,13 @@ namespace {
 
 constexpr std::string_view kQueueNote = "rules";  ///< of an undo note
 
-bool is_remote(const WantedFault& fault) {
-  return fault.body.members.contains("addresses");
-}
-
 /// Other addresses get a number that no member has, and faults with the same addresses share it.
 std::set<NodeId> struck_peers(const WantedFault& fault) {
-  if (is_remote(fault)) {
+  if (fault.has("addresses")) {
     const std::size_t hash = std::hash<std::string>()(serialize(fault.body.members.at("addresses")));
     return {NodeId((static_cast<std::uint32_t>(hash) >> 2U) | 0x4000'0000U)};
   }
-  std::set<NodeId> peers;
-  for (const auto& name : fault.body.members.at("from").as_array())
-    peers.insert(member_id(std::string_view(name.as_string())));
-  return peers;
+  return named_peers(fault.body.members.at("from"));
 }
 
 /// The same faults, whatever their deadlines: only the lease was renewed.
@@ -39,13 +33,10 @@ bool is_renewal(const std::vector<WantedFault>& before, const std::vector<Wanted
 }  // namespace
 
 Weather weather_of(const WantedFault& fault) {
-  boost::json::object members = fault.body.members;
-  for (const char* member : {"from", "addresses", "clients"}) members.erase(member);
-  auto object = JsonObject::parse(boost::json::serialize(members));
-  ORDEAL_CHECK(object.ok());
-  const auto weather = read_weather(*object);
-  ORDEAL_CHECK(weather.ok());
-  return *weather;
+  JsonObject object(fault.body.members);
+  const Weather weather = read_weather(object);
+  ORDEAL_CHECK(object.status().ok());
+  return weather;
 }
 
 Links::Links(Peers peers, NodeId self, std::vector<Family> families, Status possible,
@@ -58,25 +49,15 @@ Links::Links(Peers peers, NodeId self, std::vector<Family> families, Status poss
   peers_.erase(self);
 }
 
-Result<boost::json::object> Links::read(std::string_view, JsonObject& body) const {
+boost::json::object Links::read(std::string_view, JsonObject& body) const {
   if (body.has("addresses")) {
-    const auto weather = read_weather(body);
-    if (!weather) return weather.error();
-    boost::json::object members = to_json(*weather);
-    if (Status remotes = read_remotes(body, members); !remotes) return remotes.error();
+    boost::json::object members = to_json(read_weather(body));
+    read_remotes(body, members);
     return members;
   }
-  std::set<NodeId> others;
-  for (const auto& [node, addresses] : peers_) others.insert(node);
-  const auto from = read_nodes(body, "from", others);
-  if (!from) return from.error();
-  if (from->empty()) return invalid_argument("from must name at least one member");
-  const auto weather = read_weather(body);
-  if (!weather) return weather.error();
-  boost::json::object members = to_json(*weather);
-  boost::json::array names;
-  for (const NodeId node : *from) names.emplace_back(member_name(node));
-  members["from"] = std::move(names);
+  boost::json::array from = read_peer_names(body, "from", others_than(kNoNode, peers_));
+  boost::json::object members = to_json(read_weather(body));
+  members["from"] = std::move(from);
   return members;
 }
 
@@ -84,12 +65,10 @@ Status Links::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   const bool renewal = is_renewal(wanted_, faults);
   wanted_ = faults;
   if (faults.empty()) return let_go(guard);
-  UndoNote note{std::string(kQueueNote), {}};
   std::vector<LinkFault> links;
   std::vector<RemoteRule> remotes;
   for (const WantedFault& fault : faults) {
-    note.deadline = std::max(note.deadline, fault.deadline);
-    if (is_remote(fault)) {
+    if (fault.has("addresses")) {
       remotes.push_back(remote_rule(fault.id, fault.body.members, RemoteRule::Action::kQueue));
       links.push_back({*struck_peers(fault).begin(),
                        {},
@@ -100,16 +79,11 @@ Status Links::set(const std::vector<WantedFault>& faults, const Guard& guard) {
                        remotes.back().remotes});
       continue;
     }
-    for (const NodeId peer : struck_peers(fault)) {
-      LinkFault link{peer, {}, weather_of(fault), fault.deadline, probe_port_, fault.id};
-      for (const Family family : kFamilies) {
-        const auto& list = peers_.at(peer).of(family);
-        link.addresses.insert(link.addresses.end(), list.begin(), list.end());
-      }
-      links.push_back(std::move(link));
-    }
+    for (const NodeId peer : struck_peers(fault))
+      links.push_back(
+          {peer, peers_.at(peer).all(), weather_of(fault), fault.deadline, probe_port_, fault.id});
   }
-  if (Status guarded = guard(note); !guarded) return guarded;
+  if (Status guarded = guard({std::string(kQueueNote), last_deadline(faults)}); !guarded) return guarded;
   // An engine that ended took its faults with it. A renewal does not bring them back in silence: observe()
   // says that they are gone.
   if (renewal && !engine_.runs()) return {};
@@ -180,7 +154,7 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
   std::map<std::string, FaultSeen> seen;
   if (wanted_.empty()) return seen;
   Status in_force = check_rules();
-  boost::json::object report;
+  boost::json::value report;
   if (!engine_.runs()) {
     in_force = Error{ErrorCode::kInternal, "the packet engine has exited, so packets pass unchanged"};
   } else if (auto answer = engine_.ask("{}"); answer) {
@@ -192,19 +166,17 @@ Result<std::map<std::string, FaultSeen>> Links::observe() {
     boost::json::object counters;
     std::int64_t of_system = 0;
     for (const NodeId peer : struck_peers(fault)) {
-      if (!report.contains("links")) continue;
-      const auto* counts = report.at("links").as_object().if_contains(node_name(peer));
+      const auto* counts = os::object_at(report, "/links").if_contains(node_name(peer));
       if (counts == nullptr) continue;
-      counters[is_remote(fault) ? "addresses" : member_name(peer)] = *counts;
-      of_system += counts->as_object().at("of_system").as_int64();
+      counters[fault.has("addresses") ? "addresses" : member_name(peer)] = *counts;
+      of_system += os::number_at(*counts, "/of_system");
     }
-    const auto* changed =
-        report.contains("changed") ? report.at("changed").as_object().if_contains(fault.id) : nullptr;
     seen[fault.id] = {in_force,
                       {{"packets", std::move(counters)},
-                       {"system_packets", changed == nullptr ? std::int64_t{0} : changed->as_int64()},
+                       {"system_packets", os::number_at(report, "/changed/" + fault.id)},
                        {"system_packets_seen", of_system}}};
-    if (report.contains("lateness_us")) seen[fault.id].counters["lateness_us"] = report.at("lateness_us");
+    if (const auto& late = os::part_at(report, "/lateness_us"); late.is_object())
+      seen[fault.id].counters["lateness_us"] = late;
   }
   return seen;
 }

@@ -21,13 +21,6 @@ bool suits_netem(const boost::json::object& members) {
                               [&](const char* member) { return members.contains(member); });
 }
 
-std::vector<NodeId> senders_of(const WantedFault& fault) {
-  std::vector<NodeId> peers;
-  for (const auto& name : fault.body.members.at("from").as_array())
-    peers.push_back(member_id(std::string_view(name.as_string())));
-  return peers;
-}
-
 std::string device_of(NodeId peer) {
   return fmt::format("ordeal{}", peer.value());
 }
@@ -63,26 +56,25 @@ std::vector<FaultKind> NetemLinks::kinds() const {
   return {{"packets", {"delay", "loss", "duplicate", "reorder", "throttle"}}};
 }
 
-Result<boost::json::object> NetemLinks::read(std::string_view kind, JsonObject& body) const {
-  Result<boost::json::object> members = engine_->read(kind, body);
+boost::json::object NetemLinks::read(std::string_view kind, JsonObject& body) const {
+  boost::json::object members = engine_->read(kind, body);
   const Status possible = engine_->kinds().front().possible;
-  return !members || suits_netem(*members) || possible ? members : possible.error();
+  if (!possible && !suits_netem(members)) body.refuse(possible.error().message, possible.error().code);
+  return members;
 }
 
 Status NetemLinks::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   std::vector<WantedFault> others;
   std::map<NodeId, Weather> links;
-  UndoNote ours;
   wanted_.clear();
-  for (const WantedFault& fault : faults) {
+  for (const WantedFault& fault : faults)
     (suits_netem(fault.body.members) ? wanted_ : others).push_back(fault);
-    ours = {"queues", std::max(ours.deadline, fault.deadline)};
-  }
   for (const WantedFault& fault : wanted_) {
-    for (const NodeId peer : senders_of(fault)) links[peer] = combine(links[peer], weather_of(fault));
+    for (const NodeId peer : named_peers(fault.body.members.at("from")))
+      links[peer] = combine(links[peer], weather_of(fault));
   }
   // One note stands for both mechanisms.
-  Status status = faults.empty() ? Status() : guard(ours);
+  Status status = faults.empty() ? Status() : guard({"queues", last_deadline(faults)});
   if (status) status = engine_->set(others, [](const UndoNote&) { return Status(); });
   if (status && (!is_known_ || links != shaped_)) status = shape(links);
   if (!status) return status;
@@ -182,7 +174,7 @@ Result<std::map<std::string, FaultSeen>> NetemLinks::observe() {
     const bool only_loses = weather == Weather{.delay = {}, .jitter = {}, .loss = weather.loss};
     Status in_force;
     Counts all;
-    for (const NodeId peer : senders_of(fault)) {
+    for (const NodeId peer : named_peers(fault.body.members.at("from"))) {
       if (!counts->contains(peer)) {
         in_force = Error{ErrorCode::kInternal, "the queues of tc are gone"};
         continue;

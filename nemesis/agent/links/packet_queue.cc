@@ -189,11 +189,8 @@ void PacketQueue::want_payload(bool whole) {
                         .send(descriptor()));
 }
 
-void PacketQueue::accept(std::uint32_t id) {
-  give_verdict(descriptor(), number_, id, NF_ACCEPT, {});
-}
-void PacketQueue::accept_changed(std::uint32_t id, std::span<const std::uint8_t> packet) {
-  give_verdict(descriptor(), number_, id, NF_ACCEPT, packet);
+void PacketQueue::accept(std::uint32_t id, std::span<const std::uint8_t> changed) {
+  give_verdict(descriptor(), number_, id, NF_ACCEPT, changed);
 }
 void PacketQueue::drop(std::uint32_t id) {
   give_verdict(descriptor(), number_, id, NF_DROP, {});

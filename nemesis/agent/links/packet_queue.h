@@ -35,8 +35,8 @@ class PacketQueue {
   /// Whether whole packets are wanted, or only as much as shows where they come from.
   void want_payload(bool whole);
 
-  void accept(std::uint32_t id);
-  void accept_changed(std::uint32_t id, std::span<const std::uint8_t> packet);
+  /// With these bytes in place of its own, unless there are none.
+  void accept(std::uint32_t id, std::span<const std::uint8_t> changed = {});
   void drop(std::uint32_t id);
 
   /// So that inject() can be used. kUnsupported: no raw sockets here.

@@ -25,27 +25,6 @@ std::uint32_t either(std::uint32_t one, std::uint32_t other) {
   return static_cast<std::uint32_t>(one + other - both);
 }
 
-Status read_share(JsonObject& body, std::string_view name, std::uint32_t& into) {
-  const auto share = body.integer_or(name, 1, kWhole, 0);
-  if (!share) return share.error();
-  into = static_cast<std::uint32_t>(*share);
-  return {};
-}
-
-Status read_delay(JsonObject& body, std::string_view name, Duration& into) {
-  const auto delay = body.integer_or(name, 1, kDelayUsMax, 0);
-  if (!delay) return delay.error();
-  into = microseconds(*delay);
-  return {};
-}
-
-Status read_flag(JsonObject& body, std::string_view name, bool& into) {
-  const auto flag = body.flag_or(name, false);
-  if (!flag) return flag.error();
-  into = *flag;
-  return {};
-}
-
 }  // namespace
 
 Weather combine(const Weather& one, const Weather& other) {
@@ -63,30 +42,33 @@ Weather combine(const Weather& one, const Weather& other) {
   return both;
 }
 
-Result<Weather> read_weather(JsonObject& body) {
+Weather read_weather(JsonObject& body) {
+  const auto delay = [&](std::string_view name) {
+    return microseconds(body.integer_or(name, 1, kDelayUsMax, 0));
+  };
+  const auto share = [&](std::string_view name) {
+    return static_cast<std::uint32_t>(body.integer_or(name, 1, kWhole, 0));
+  };
   Weather weather;
-  const auto rate = body.integer_or("bytes_per_second", kRateMin, kRateMax, 0);
-  if (!rate) return rate.error();
-  weather.bytes_per_second = static_cast<std::uint64_t>(*rate);
-  const auto size = body.integer_or("size_max", kSizeMin, kSizeMax, 0);
-  if (!size) return size.error();
-  weather.size_max = static_cast<std::uint32_t>(*size);
-  for (const Status& read :
-       {read_delay(body, "delay_us", weather.delay), read_delay(body, "jitter_us", weather.jitter),
-        read_share(body, "loss_ppm", weather.loss), read_share(body, "duplicates_ppm", weather.duplicates),
-        read_share(body, "early_ppm", weather.early), read_share(body, "corrupt_ppm", weather.corrupt),
-        read_flag(body, "overtaking", weather.overtaking), read_flag(body, "clogged", weather.clogged)}) {
-    if (!read) return read.error();
-  }
+  weather.bytes_per_second =
+      static_cast<std::uint64_t>(body.integer_or("bytes_per_second", kRateMin, kRateMax, 0));
+  weather.size_max = static_cast<std::uint32_t>(body.integer_or("size_max", kSizeMin, kSizeMax, 0));
+  weather.delay = delay("delay_us");
+  weather.jitter = delay("jitter_us");
+  weather.loss = share("loss_ppm");
+  weather.duplicates = share("duplicates_ppm");
+  weather.early = share("early_ppm");
+  weather.corrupt = share("corrupt_ppm");
+  weather.overtaking = body.flag("overtaking");
+  weather.clogged = body.flag("clogged");
   if (weather.is_calm())
-    return invalid_argument(
+    body.refuse(
         "packets needs at least one of delay_us, jitter_us, loss_ppm, duplicates_ppm, corrupt_ppm, "
         "bytes_per_second, size_max, clogged");
   if (weather.early > 0 && weather.delay == Duration())
-    return invalid_argument("early_ppm needs delay_us, the time by which a packet overtakes the others");
+    body.refuse("early_ppm needs delay_us, the time by which a packet overtakes the others");
   if (weather.overtaking && weather.jitter == Duration())
-    return invalid_argument(
-        "overtaking needs jitter_us, because packets with the same delay keep their order");
+    body.refuse("overtaking needs jitter_us, because packets with the same delay keep their order");
   return weather;
 }
 

@@ -36,9 +36,8 @@ struct Weather {
 /// Both at once: delays add up, a packet survives only if it survives each, the narrower line counts.
 [[nodiscard]] Weather combine(const Weather& one, const Weather& other);
 
-/// The members of the API's `packets` but for `from`. kInvalidArgument: out of range, or nothing is asked
-/// for.
-[[nodiscard]] Result<Weather> read_weather(JsonObject& body);
+/// The members of the API's `packets` but for `from`. They must ask for something.
+[[nodiscard]] Weather read_weather(JsonObject& body);
 /// Those that are not zero.
 [[nodiscard]] boost::json::object to_json(const Weather& weather);
 

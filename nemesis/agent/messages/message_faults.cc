@@ -18,11 +18,10 @@ MessageFaults::MessageFaults(std::vector<Family> families, RemoteRuleSettings se
 
 Status MessageFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   wanted_ = faults;
-  UndoNote note{"rules", {}, /*lasting=*/true};
+  const UndoNote note{"rules", last_deadline(faults), /*lasting=*/true};
   std::vector<RemoteRule> diverted;
   std::map<std::string, MessageRule> rules;
   for (const WantedFault& fault : faults) {
-    note.deadline = std::max(note.deadline, fault.deadline);
     MessageRule& rule = rules.try_emplace(fault.id, fault.body.members).first->second;
     const bool of_lookups = rule.of_lookups;
     // Containers that share a network also share this file.

@@ -18,7 +18,7 @@ class MessageFaults : public Mechanism {
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
     return {{"request", {}, possible_}, {"dns", {}, lookups_possible_}};
   }
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override {
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override {
     return read_message_fault(kind == "dns", body);
   }
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fnmatch.h>
 #include <boost/json/value.hpp>
+#include <boost/json/value_from.hpp>
 
 #include <algorithm>
 #include <array>
@@ -36,48 +37,28 @@ bool fits_glob(const std::string& pattern, const std::string& text) {
   return fnmatch(pattern.c_str(), text.c_str(), FNM_NOESCAPE) == 0;
 }
 
-Status read_message_keys(JsonObject& body, boost::json::object& members) {
-  for (const char* name : {"method", "path"}) {
-    const auto text = body.has(name) ? body.text(name) : Result<std::string>("");
-    if (!text) return text.error();
-    members[name] = *text;
-  }
-  for (const char* name : {"silent", "reply"}) {
-    const auto flag = body.flag_or(name, false);
-    if (!flag) return flag.error();
-    members[name] = *flag;
-  }
-  const auto status = body.integer_or("status", 400, 599, 503);
-  if (!status) return status.error();
-  members["status"] = *status;
-  return read_remotes(body, members);
-}
-
 }  // namespace
 
-Result<boost::json::object> read_message_fault(bool of_lookups, JsonObject& body) {
-  const auto shape = body.text("shape");
-  if (!shape) return shape.error();
-  const auto* const known = std::ranges::find(kMessageShapes, *shape, &NamedShape::name);
+boost::json::object read_message_fault(bool of_lookups, JsonObject& body) {
+  const std::string shape = body.text("shape");
+  const auto* const known = std::ranges::find(kMessageShapes, shape, &NamedShape::name);
   if (known == kMessageShapes.end() || !(of_lookups ? known->of_lookups : known->of_requests))
-    return invalid_argument(of_lookups ? "shape must be fail, not-found, timeout or delay"
-                                       : "shape must be lose-reply, status, delay, repeat or hold");
-  boost::json::object members{{"shape", *shape}};
-  for (const auto& [name, most, usual] : {std::tuple("share_ppm", kAllMessagesPpm, kAllMessagesPpm),
-                                          {"calls_max", INT64_MAX, 0},
-                                          {"delay_us", seconds(60).us(), 0},
-                                          {"seed", INT64_MAX, 0}}) {
-    const auto number = body.integer_or(name, 0, most, usual);
-    if (!number) return number.error();
-    members[name] = *number;
+    body.refuse(of_lookups ? "shape must be fail, not-found, timeout or delay"
+                           : "shape must be lose-reply, status, delay, repeat or hold");
+  boost::json::object members{
+      {"shape", shape},
+      {"share_ppm", body.integer_or("share_ppm", 0, kAllMessagesPpm, kAllMessagesPpm)},
+      {"calls_max", body.integer_or("calls_max", 0, INT64_MAX, 0)},
+      {"delay_us", body.integer_or("delay_us", 0, seconds(60).us(), 0)},
+      {"seed", body.integer_or("seed", 0, INT64_MAX, 0)}};
+  if (of_lookups) {
+    if (body.has("names")) members["names"] = boost::json::value_from(body.texts("names"));
+    return members;
   }
-  if (!of_lookups) {
-    if (Status keys = read_message_keys(body, members); !keys) return keys.error();
-  } else if (body.has("names")) {
-    const auto names = body.texts("names");
-    if (!names) return names.error();
-    members["names"] = boost::json::array(names->begin(), names->end());
-  }
+  for (const char* name : {"method", "path"}) members[name] = body.has(name) ? body.text(name) : "";
+  for (const char* name : {"silent", "reply"}) members[name] = body.flag(name);
+  members["status"] = body.integer_or("status", 400, 599, 503);
+  read_remotes(body, members);
   return members;
 }
 

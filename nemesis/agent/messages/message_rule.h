@@ -26,7 +26,7 @@ enum class MessageShape : std::uint8_t {
 };
 
 /// The members of such a fault, as for Mechanism::read.
-[[nodiscard]] Result<boost::json::object> read_message_fault(bool of_lookups, JsonObject& body);
+[[nodiscard]] boost::json::object read_message_fault(bool of_lookups, JsonObject& body);
 
 struct MessageRule {
   /// Requires: read_message_fault has given the members.

@@ -12,29 +12,17 @@ namespace ordeal::agent {
 RemoteCuts::RemoteCuts(Peers peers, NodeId self, std::vector<Family> families, RemoteRuleSettings settings,
                        bool kernel_expiry, Status possible)
     : peers_(std::move(peers)),
+      others_(others_than(self, peers_)),
       chains_({"filter", {{"ORDEAL_REMOTE_IN", "INPUT"}, {"ORDEAL_REMOTE_OUT", "OUTPUT"}}},
               std::move(families), std::move(settings)),
       kernel_expiry_(kernel_expiry),
-      possible_(std::move(possible)) {
-  for (const auto& [node, addresses] : peers_) {
-    if (node != self) others_.insert(node);
-  }
-}
+      possible_(std::move(possible)) {}
 
-Result<boost::json::object> RemoteCuts::read(std::string_view kind, JsonObject& body) const {
+boost::json::object RemoteCuts::read(std::string_view kind, JsonObject& body) const {
+  if (kind != "dependency") return {{"from", read_peer_names(body, "from", others_)}};
   boost::json::object members;
-  if (kind == "dependency") {
-    if (Status remotes = read_remotes(body, members); !remotes) return remotes.error();
-    const auto reject = body.flag_or("reject", false);
-    if (!reject) return reject.error();
-    members["reject"] = *reject;
-    return members;
-  }
-  const auto from = read_nodes(body, "from", others_);
-  if (!from) return from.error();
-  if (from->empty()) return invalid_argument("from must name at least one member");
-  boost::json::array& names = members["from"].emplace_array();
-  for (const NodeId node : *from) names.emplace_back(member_name(node));
+  read_remotes(body, members);
+  members["reject"] = body.flag("reject");
   return members;
 }
 
@@ -44,12 +32,10 @@ RemoteRule RemoteCuts::rule_of(const WantedFault& fault) const {
   if (fault.body.kind == "dependency")
     return remote_rule(fault.id, members, members.at("reject").as_bool() ? kReject : kDrop);
   RemoteRule rule{fault.id, {}, RemoteRule::Scope::kPeers, kReject};
-  for (const auto& name : members.at("from").as_array()) {
-    for (const Family family : kFamilies) {
-      for (const std::string& address : peers_.at(member_id(std::string_view(name.as_string()))).of(family)) {
-        // Ignored: an address that cannot be read gets no rule, and the probe then finds the link open.
-        if (Result<Remote> remote = parse_remote(address)) rule.remotes.push_back(*std::move(remote));
-      }
+  for (const NodeId peer : named_peers(members.at("from"))) {
+    for (const std::string& address : peers_.at(peer).all()) {
+      // Ignored: an address that cannot be read gets no rule, and the probe then finds the link open.
+      if (Result<Remote> remote = parse_remote(address)) rule.remotes.push_back(*std::move(remote));
     }
   }
   return rule;
@@ -58,10 +44,9 @@ RemoteRule RemoteCuts::rule_of(const WantedFault& fault) const {
 Status RemoteCuts::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   wanted_ = faults;
   const Now now = os::now();
-  UndoNote note{"rules", {}, /*lasting=*/true};
+  const UndoNote note{"rules", last_deadline(faults), /*lasting=*/true};
   std::vector<RemoteRule> rules;
   for (const WantedFault& fault : faults) {
-    note.deadline = std::max(note.deadline, fault.deadline);
     rules.push_back(rule_of(fault));
     if (kernel_expiry_) rules.back().stop = stop_second(fault.deadline, now);
   }

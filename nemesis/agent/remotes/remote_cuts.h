@@ -17,7 +17,7 @@ class RemoteCuts : public Mechanism {
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
     return {{"dependency", {}, possible_}, {"reject", {}, possible_}};
   }
-  [[nodiscard]] Result<boost::json::object> read(std::string_view kind, JsonObject& body) const override;
+  [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   void set_peers(const Peers& peers) override { peers_ = peers; }
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;

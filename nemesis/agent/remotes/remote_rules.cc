@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 #include <boost/json/value.hpp>
+#include <boost/json/value_from.hpp>
 
 namespace ordeal::agent {
 namespace {
@@ -103,21 +104,17 @@ std::vector<std::string> remote_rules_text(Family family, Direction direction,
   return RemoteRuleWriter(family, direction, settings).write(rules);
 }
 
-Status read_remotes(JsonObject& body, boost::json::object& members) {
-  const auto texts = body.texts("addresses");
-  if (!texts) return texts.error();
-  if (texts->empty()) return invalid_argument("addresses must have at least one entry");
-  for (const std::string& text : *texts) {
-    const Result<Remote> remote = parse_remote(text);
-    if (!remote) return invalid_argument("addresses: " + remote.error().message);
-    if (remote->kind != Remote::Kind::kAddress)
-      return invalid_argument(fmt::format("addresses: '{}' is a name. Look it up with POST /resolve", text));
+void read_remotes(JsonObject& body, boost::json::object& members) {
+  const std::vector<std::string> texts = body.texts("addresses");
+  if (texts.empty()) body.refuse("addresses must have at least one entry");
+  for (const std::string& text : texts) {
+    if (const Result<Remote> remote = parse_remote(text); !remote)
+      body.refuse("addresses: " + remote.error().message);
+    else if (remote->kind != Remote::Kind::kAddress)
+      body.refuse(fmt::format("addresses: '{}' is a name. Look it up with POST /resolve", text));
   }
-  const auto clients = body.flag_or("clients", false);
-  if (!clients) return clients.error();
-  members["addresses"] = boost::json::array(texts->begin(), texts->end());
-  members["clients"] = *clients;
-  return {};
+  members["addresses"] = boost::json::value_from(texts);
+  members["clients"] = body.flag("clients");
 }
 
 RemoteRule remote_rule(const std::string& fault, const boost::json::object& members,

@@ -52,7 +52,7 @@ enum class Direction : std::uint8_t { kIncoming, kOutgoing };
                                                          const std::vector<RemoteRule>& rules);
 
 /// Reads the members `addresses` and `clients` of a fault into `members`.
-[[nodiscard]] Status read_remotes(JsonObject& body, boost::json::object& members);
+void read_remotes(JsonObject& body, boost::json::object& members);
 /// Requires: read_remotes has filled `members`.
 [[nodiscard]] RemoteRule remote_rule(const std::string& fault, const boost::json::object& members,
                                      RemoteRule::Action action);

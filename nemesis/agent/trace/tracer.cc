@@ -1,6 +1,7 @@
 #include "nemesis/agent/trace/tracer.h"
 
 #include "common/prng.h"
+#include "nemesis/agent/calls/data_root.h"
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/trace/tracee.h"
 #include "nemesis/agent/trace/vdso.h"
@@ -8,6 +9,7 @@
 #include "nemesis/shim/clocks.h"
 #include "os/clocks.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -204,12 +206,9 @@ class Tracer {
   }
 
   [[nodiscard]] bool is_below_folder(std::uint64_t file) const {
-    std::array<char, PATH_MAX> path{};
     const std::string link = fmt::format("/proc/{}/fd/{}", process_, static_cast<std::int32_t>(file));
-    const ssize_t size = readlink(link.c_str(), path.data(), path.size());
     const std::string_view folder(record_.look().folder);
-    return size > 0 && !folder.empty() &&
-           std::string_view(path.data(), static_cast<std::size_t>(size)).substr(0, folder.size()) == folder;
+    return !folder.empty() && link_target(AT_FDCWD, link).starts_with(folder);
   }
 
   pid_t process_;

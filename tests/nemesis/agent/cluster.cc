@@ -167,6 +167,12 @@ Matrix Cluster::expected(const std::vector<std::pair<int, int>>& cut) const {
   return matrix;
 }
 
+bool all_threads_stopped(pid_t pid) {
+  std::vector<char> states = thread_states(pid);
+  std::erase(states, 'Z');  // a traced thread that has ended stays until its tracer looks
+  return !states.empty() && std::ranges::all_of(states, [](char c) { return c == 'T' || c == 't'; });
+}
+
 std::string Cluster::table(int node, bool ipv6) {
   std::istringstream listing(must_run({"nsenter", "--net=/run/netns/" + space(node),
                                        ipv6 ? "ip6tables-save" : "iptables-save", "-t", "filter"}));

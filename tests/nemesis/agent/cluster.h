@@ -17,6 +17,9 @@
 
 namespace ordeal::agent::test {
 
+/// Every thread is stopped, and there is one.
+[[nodiscard]] bool all_threads_stopped(pid_t pid);
+
 /// arrived[{from, to}][family], from emit on all and collect on all.
 using Matrix = std::map<std::pair<int, int>, std::map<std::string, std::int64_t>>;
 

@@ -41,7 +41,9 @@ MessageRule rule_of(std::string_view shape, bool clients, int share_ppm) {
   auto body = JsonObject::parse(fmt::format(
       R"({{"shape": "{}", "delay_us": 30000, "share_ppm": {}, "addresses": ["1.1.1.1"], "clients": {}}})",
       shape, share_ppm, clients));
-  return MessageRule(read_message_fault(of_lookups, *body).value());
+  const boost::json::object members = read_message_fault(of_lookups, body);
+  ORDEAL_CHECK(body.status().ok());
+  return MessageRule(members);
 }
 
 constexpr std::uint32_t kPackets = 300;

@@ -226,10 +226,8 @@ class Melting : public Mechanism {
 
   std::string_view name() const override { return "melting"; }
   std::vector<FaultKind> kinds() const override { return {{"melt", {"slowly"}}}; }
-  Result<boost::json::object> read(std::string_view, JsonObject& body) const override {
-    const auto degrees = body.integer("degrees", 1, 100);
-    if (!degrees) return degrees.error();
-    return boost::json::object{{"degrees", *degrees}};
+  boost::json::object read(std::string_view, JsonObject& body) const override {
+    return {{"degrees", body.integer("degrees", 1, 100)}};
   }
   Status check(const WantedFault&, const std::vector<WantedFault>&) const override { return {}; }
   Status set(const std::vector<WantedFault>&, const Guard&) override { return {}; }
