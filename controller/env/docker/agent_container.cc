@@ -79,7 +79,7 @@ Result<FaultSupport> ask_agent_container(const std::string& programs) {
   ContainerSpec spec{
       .name = run, .image = *image, .command = {agent_program(), "--capabilities", "--in-place"}};
   give_rights(spec, true);
-  spec.labels = {{kRunLabel, run}, {kControllerLabel, controller_name()}};
+  spec.labels = labels_of_run(run);
   const auto said = run_to_its_end(*engine, spec);
   const Status removed = remove_run(*engine, run);
   if (!said.ok()) return said.error();

@@ -130,13 +130,9 @@ Status AttachedCluster::set_up() {
     const auto agent = start_agent(i);
     if (!agent.ok()) return agent.error();
     runtime_.add(targets_[i], *agent);
-    wanted.push_back({fmt::format("the agent of {}", targets_[i].name),
-                      agent_health_request(endpoints_[i], token_),
-                      [this, id = *agent, log = log_of(i, "agent")] {
-                        // Ignored: then the end of the file says less.
-                        static_cast<void>(keep_output(engine_, id, log).ok());
-                        return fmt::format("the end of {}:\n{}", log, os::tail(log));
-                      }});
+    wanted.push_back(
+        {fmt::format("the agent of {}", targets_[i].name), agent_health_request(endpoints_[i], token_),
+         [this, id = *agent, log = log_of(i, "agent")] { return quote_output(engine_, id, log); }});
   }
   return wait_until_healthy(wanted, options_.start_timeout, [] { return Status(); });
 }

@@ -105,14 +105,10 @@ Status DockerCluster::set_up() {
   return wait_until_started();
 }
 
-Labels DockerCluster::labels() const {
-  return {{kRunLabel, run_}, {kControllerLabel, controller_name()}};
-}
-
 Status DockerCluster::make_network() {
-  const auto network = create_network(engine_, run_, labels());
-  if (!network.ok()) return network.error();
-  const auto addresses = addresses_in(network->subnet, options_.nodes);
+  const auto subnet = create_network(engine_, run_, labels_of_run(run_));
+  if (!subnet.ok()) return subnet.error();
+  const auto addresses = addresses_in(*subnet, options_.nodes);
   if (!addresses.ok()) return addresses.error();
   endpoints_ = plan_endpoints(options_.nodes, false);
   for (std::size_t i = 0; i < endpoints_.size(); ++i) endpoints_[i].ipv4 = (*addresses)[i];
@@ -167,7 +163,7 @@ Status DockerCluster::start_node(Member& member) {
     ContainerSpec spec = node_container(process, member.site);
     spec.name = fmt::format("{}-{}-{}", run_, node, process.name);
     spec.joins = member.parts.front().id;
-    spec.labels = labels();
+    spec.labels = labels_of_run(run_);
     spec.labels[kLogLabel] = log;
     const std::string program = fs::path(spec.command[0]).filename();
     if (Status status = start_part(member, spec, {{}, program + " of " + node, log, false}); !status.ok())
@@ -224,12 +220,6 @@ std::vector<DockerCluster::Ended> DockerCluster::take_ended() {
     }
   }
   return ended;
-}
-
-std::string DockerCluster::log_end(const Part& part) const {
-  // Ignored: then the end of the file says less.
-  static_cast<void>(keep_output(engine_, part.id, part.log).ok());
-  return fmt::format("the end of {}:\n{}", part.log, os::tail(part.log));
 }
 
 Status DockerCluster::check_alive() {

@@ -62,10 +62,10 @@ class DockerCluster : public Cluster {
   /// An error: a node or an agent has ended already.
   Status check_alive();
 
-  [[nodiscard]] Labels labels() const;
   [[nodiscard]] std::vector<Mount> shared_folders() const;
-  /// Writes what a container has said so far to its log; gives the end of it.
-  std::string log_end(const Part& part) const;
+  [[nodiscard]] std::string log_end(const Part& part) const {
+    return quote_output(engine_, part.id, part.log);
+  }
 
   ClusterOptions options_;
   Engine engine_;

@@ -88,11 +88,11 @@ class ComposeCopy final : public Cluster {
     if (!token.ok()) return token.error();
     token_ = *std::move(token);
     caretaker_ = take_care_of(engine_, run_);
-    const auto network =
-        create_network(engine_, run_, labels(), /*is_internal=*/application_.allowed.empty());
-    if (!network.ok()) return network.error();
+    const auto subnet =
+        create_network(engine_, run_, labels_of_run(run_), /*is_internal=*/application_.allowed.empty());
+    if (!subnet.ok()) return subnet.error();
     Status done = provide_services();
-    if (done.ok()) done = add_members(network->subnet);
+    if (done.ok()) done = add_members(*subnet);
     events_.emplace(engine_, fmt::format(R"({{"event":["die"],"label":["{}={}"]}})", kRunLabel, run_));
     if (done.ok()) done = create_containers();
     return done.ok() ? start_in_order() : done;
@@ -186,18 +186,12 @@ class ComposeCopy final : public Cluster {
     std::streamoff logged = 0;  ///< bytes of `log` that are in the file
   };
 
-  [[nodiscard]] Labels labels() const { return {{kRunLabel, run_}, {kControllerLabel, controller_name()}}; }
   [[nodiscard]] Duration start_limit() const { return std::max(kApplicationStartLimit, declared_limit_); }
   [[nodiscard]] std::string log_of(const Member& member, std::string_view what) const {
     return fmt::format("{}/{}-{}.log", options_.log_directory, what, member.name);
   }
-  [[nodiscard]] std::string log_end(const std::string& container, const std::string& log) const {
-    static_cast<void>(
-        keep_output(engine_, container, log).ok());  // Ignored: then the end of the file says less.
-    return fmt::format("the end of {}:\n{}", log, os::tail(log));
-  }
   [[nodiscard]] std::string log_end(const Member& member) const {
-    return log_end(member.container, log_of(member, "node"));
+    return quote_output(engine_, member.container, log_of(member, "node"));
   }
 
   /// Builds come first, because a service may use the image that another one builds.
@@ -256,7 +250,8 @@ class ComposeCopy final : public Cluster {
   }
 
   Status create_containers() {
-    ServiceFiles volumes(engine_, run_, labels(), agent_image_, os::read_json(application_.shared));
+    ServiceFiles volumes(engine_, run_, labels_of_run(run_), agent_image_,
+                         os::read_json(application_.shared));
     const Result<Mount> programs = volumes.programs(options_.programs);
     if (!programs.ok()) return programs.error();
     for (const auto& [name, service] : services_) volumes.add_bind_sources(service);
@@ -272,8 +267,9 @@ class ComposeCopy final : public Cluster {
       if (!done.ok())
         return Error{done.error().code,
                      fmt::format("cannot create {}: {}", member.name, done.error().message)};
-      agents.push_back({"the agent of " + member.name, agent_health_request(member.site.self, token_),
-                        [this, &member] { return log_end(member.agent, log_of(member, "agent")); }});
+      agents.push_back(
+          {"the agent of " + member.name, agent_health_request(member.site.self, token_),
+           [this, &member] { return quote_output(engine_, member.agent, log_of(member, "agent")); }});
     }
     // An agent answers only once it has confined its node.
     return wait_until_healthy(agents, options_.start_timeout, [this] { return check_alive(); });
@@ -334,7 +330,7 @@ class ComposeCopy final : public Cluster {
       spec.command.insert(spec.command.end() - 1, "tmpfs=" + path);
     spec.command.insert(spec.command.end(), command.begin(), command.end());
     spec.mounts = mounts;
-    spec.labels = labels();
+    spec.labels = labels_of_run(run_);
     spec.labels[kLogLabel] = log_of(member, "node");
     auto id = create_container(engine_, spec.name, member.service->container_body(spec, member.agent));
     if (!id.ok()) return id.error();
@@ -448,9 +444,10 @@ class ComposeCopy final : public Cluster {
         const bool is_over = member.stage == Stage::kFinished && member.component->is_job;
         if (!end || is_over || (end->id != member.agent && end->id != member.container)) continue;
         const char* part = end->id == member.agent ? "agent" : "node";
-        deaths_.push_back({member.site.self.node,
-                           fmt::format("the {} container of {} ended with exit code {}; {}", part,
-                                       member.name, end->exit_code, log_end(end->id, log_of(member, part)))});
+        deaths_.push_back(
+            {member.site.self.node,
+             fmt::format("the {} container of {} ended with exit code {}; {}", part, member.name,
+                         end->exit_code, quote_output(engine_, end->id, log_of(member, part)))});
         if (end->id == member.container && !member.component->is_job)
           deaths_.push_back(lost_supervisor(member.site.self.node));
       }

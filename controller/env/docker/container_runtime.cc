@@ -81,12 +81,8 @@ bool ContainerRuntime::carries_out(const FaultSpec& spec) const {
 
 HttpRequest ContainerRuntime::to_engine(std::string method, const std::string& container,
                                         const std::string& verb) const {
-  HttpRequest request;
-  request.method = std::move(method);
-  request.url = engine_.url_of(fmt::format("/containers/{}/{}", container, verb));
-  request.socket = engine_.socket();
-  request.timeout = kEngineTimeout;
-  return request;
+  const std::string url = engine_.url_of(fmt::format("/containers/{}/{}", container, verb));
+  return {std::move(method), url, "", "", engine_.socket(), kEngineTimeout};
 }
 
 Async<Result<ContainerState>> ContainerRuntime::state_of(Transport& transport, NodeId node) {
@@ -110,17 +106,14 @@ Async<Status> ContainerRuntime::tell(Transport& transport, std::string container
 
 Async<Status> ContainerRuntime::bring(Transport& transport, NodeId node, Condition condition) {
   Member& member = member_of(node);
-  Status done;
-  if (condition == Condition::kDead) {
-    done = co_await end(transport, node, kKillVerb);
-    co_return done;
-  }
+  if (condition == Condition::kDead) co_return co_await end(transport, node, kKillVerb);
   const auto state = co_await state_of(transport, node);
   if (!state.ok()) co_return state.error();
   if (!state->running && !member.ended)
     co_return Error{ErrorCode::kUnavailable,
                     fmt::format("{0} exited with code {1}, and no fault caused this. See `docker logs {0}`",
                                 state->name, state->exit_code)};
+  Status done;
   if (!state->running) done = co_await tell(transport, state->id, "start", "");
   if (!done.ok()) co_return done;
   member.ended = false;

@@ -2,6 +2,7 @@
 
 #include "os/json.h"
 #include "os/percent.h"
+#include "os/process.h"
 
 #include <fmt/format.h>
 #include <boost/json.hpp>
@@ -18,12 +19,6 @@ namespace ordeal::env::docker {
 namespace {
 
 namespace json = boost::json;
-
-json::object to_object(const Labels& labels) {
-  json::object object;
-  for (const auto& [name, value] : labels) object[name] = value;
-  return object;
-}
 
 Labels labels_at(const json::value& root, std::string_view pointer) {
   Labels labels;
@@ -47,13 +42,6 @@ std::size_t frame_length(std::string_view frame) {
 
 Error strange_answer(std::string_view what) {
   return {ErrorCode::kInternal, fmt::format("cannot parse the Docker engine's response about {}", what)};
-}
-
-Result<json::value> parse_answer(std::string_view body, std::string_view what) {
-  boost::system::error_code error;
-  json::value root = json::parse({body.data(), body.size()}, error);
-  if (error) return strange_answer(what);
-  return root;
 }
 
 }  // namespace
@@ -86,7 +74,7 @@ std::string create_body(const ContainerSpec& spec) {
                     {"Cmd", json::value_from(spec.command)},
                     {"Env", json::value_from(spec.environment)},
                     {"User", spec.user},
-                    {"Labels", to_object(spec.labels)}};
+                    {"Labels", json::value_from(spec.labels)}};
   // Or the image's own would come before the command.
   root["Entrypoint"] = json::array();
   if (!spec.joins.empty()) {
@@ -123,35 +111,33 @@ std::string update_body(const CpuLimit& limit, double share) {
 }
 
 Result<CpuPeriods> parse_periods(std::string_view body) {
-  const auto root = parse_answer(body, "CPU time");
-  if (!root.ok()) return root.error();
-  const json::value& counts = os::part_at(*root, "/cpu_stats/throttling_data");
+  const json::value root = os::read_json(body);
+  const json::value& counts = os::part_at(root, "/cpu_stats/throttling_data");
   if (counts.is_null()) return strange_answer("CPU time");
   return CpuPeriods{os::number_at(counts, "/periods"), os::number_at(counts, "/throttled_periods")};
 }
 
 Result<ContainerState> parse_container(std::string_view body) {
-  const auto root = parse_answer(body, "a container");
-  if (!root.ok()) return root.error();
+  const json::value root = os::read_json(body);
   ContainerState state;
-  state.id = os::text_at(*root, "/Id");
+  state.id = os::text_at(root, "/Id");
   if (state.id.empty()) return strange_answer("a container");
-  state.name = without_slash(os::text_at(*root, "/Name"));
-  state.image = os::text_at(*root, "/Config/Image");
-  state.labels = labels_at(*root, "/Config/Labels");
-  state.running = os::flag_at(*root, "/State/Running") && !os::flag_at(*root, "/State/Restarting");
-  state.paused = os::flag_at(*root, "/State/Paused");
-  state.exit_code = static_cast<int>(os::number_at(*root, "/State/ExitCode"));
-  state.started = os::text_at(*root, "/State/StartedAt");
-  state.network_mode = os::text_at(*root, "/HostConfig/NetworkMode");
-  state.cpu = {os::number_at(*root, "/HostConfig/NanoCpus"), os::number_at(*root, "/HostConfig/CpuQuota"),
-               os::number_at(*root, "/HostConfig/CpuPeriod")};
-  state.exited = os::text_at(*root, "/State/Status") == "exited";
-  state.restart_policy = os::text_at(*root, "/HostConfig/RestartPolicy/Name");
-  if (os::number_at(*root, "/Config/StopTimeout") > 0)
-    state.grace = seconds(os::number_at(*root, "/Config/StopTimeout"));
-  state.aliases.push_back(os::text_at(*root, "/Config/Hostname"));
-  for (const auto& network : os::object_at(*root, "/NetworkSettings/Networks")) {
+  state.name = without_slash(os::text_at(root, "/Name"));
+  state.image = os::text_at(root, "/Config/Image");
+  state.labels = labels_at(root, "/Config/Labels");
+  state.running = os::flag_at(root, "/State/Running") && !os::flag_at(root, "/State/Restarting");
+  state.paused = os::flag_at(root, "/State/Paused");
+  state.exit_code = static_cast<int>(os::number_at(root, "/State/ExitCode"));
+  state.started = os::text_at(root, "/State/StartedAt");
+  state.network_mode = os::text_at(root, "/HostConfig/NetworkMode");
+  state.cpu = {os::number_at(root, "/HostConfig/NanoCpus"), os::number_at(root, "/HostConfig/CpuQuota"),
+               os::number_at(root, "/HostConfig/CpuPeriod")};
+  state.exited = os::text_at(root, "/State/Status") == "exited";
+  state.restart_policy = os::text_at(root, "/HostConfig/RestartPolicy/Name");
+  if (os::number_at(root, "/Config/StopTimeout") > 0)
+    state.grace = seconds(os::number_at(root, "/Config/StopTimeout"));
+  state.aliases.push_back(os::text_at(root, "/Config/Hostname"));
+  for (const auto& network : os::object_at(root, "/NetworkSettings/Networks")) {
     for (const json::value& alias : os::list_at(network.value(), "/Aliases"))
       state.aliases.push_back(os::text_at(alias, ""));
     const std::string ipv4 = os::text_at(network.value(), "/IPAddress");
@@ -162,29 +148,12 @@ Result<ContainerState> parse_container(std::string_view body) {
   return state;
 }
 
-Result<std::vector<ContainerEntry>> parse_containers(std::string_view body) {
-  const auto root = parse_answer(body, "containers");
-  if (!root.ok()) return root.error();
-  if (!root->is_array()) return strange_answer("containers");
-  std::vector<ContainerEntry> entries;
-  for (const json::value& container : root->get_array()) {
-    ContainerEntry entry;
-    entry.id = os::text_at(container, "/Id");
-    entry.state = os::text_at(container, "/State");
-    entry.labels = labels_at(container, "/Labels");
-    entry.created = os::number_at(container, "/Created");
-    entry.name = without_slash(os::text_at(container, "/Names/0"));
-    entries.push_back(std::move(entry));
-  }
-  return entries;
-}
-
 std::optional<ContainerEnd> parse_end(std::string_view event) {
-  const auto root = parse_answer(event, "an event");
-  if (!root.ok() || os::text_at(*root, "/Action") != "die") return std::nullopt;
+  const json::value root = os::read_json(event);
+  if (os::text_at(root, "/Action") != "die") return std::nullopt;
   ContainerEnd end;
-  end.id = os::text_at(*root, "/Actor/ID");
-  const std::string code = os::text_at(*root, "/Actor/Attributes/exitCode");
+  end.id = os::text_at(root, "/Actor/ID");
+  const std::string code = os::text_at(root, "/Actor/Attributes/exitCode");
   std::from_chars(code.data(), code.data() + code.size(), end.exit_code);
   return end;
 }
@@ -216,9 +185,7 @@ std::vector<std::string> take_frames(std::string& stream) {
 Result<std::string> create_container(const Engine& engine, const std::string& name, const std::string& body) {
   const auto answer = engine.ask("POST", "/containers/create?name=" + os::percent_encode(name), body);
   if (!answer.ok()) return answer.error();
-  const auto root = parse_answer(*answer, name);
-  if (!root.ok()) return root.error();
-  std::string id = os::text_at(*root, "/Id");
+  std::string id = os::text_at(os::read_json(*answer), "/Id");
   if (id.empty()) return strange_answer(name);
   return id;
 }
@@ -245,7 +212,17 @@ Result<std::vector<ContainerEntry>> list_containers(const Engine& engine, const 
   const std::string filters = json::serialize(json::object{{"label", json::array{label}}});
   const auto answer = engine.ask("GET", "/containers/json?all=true&filters=" + os::percent_encode(filters));
   if (!answer.ok()) return answer.error();
-  return parse_containers(*answer);
+  const json::value root = os::read_json(*answer);
+  if (!root.is_array()) return strange_answer("containers");
+  std::vector<ContainerEntry> entries;
+  for (const json::value& container : root.get_array()) {
+    entries.push_back({.id = os::text_at(container, "/Id"),
+                       .name = without_slash(os::text_at(container, "/Names/0")),
+                       .state = os::text_at(container, "/State"),
+                       .labels = labels_at(container, "/Labels"),
+                       .created = os::number_at(container, "/Created")});
+  }
+  return entries;
 }
 
 Result<std::string> read_output(const Engine& engine, const std::string& id, std::int64_t since) {
@@ -265,12 +242,17 @@ Status keep_output(const Engine& engine, const std::string& id, const std::strin
   return Error{ErrorCode::kPermissionDenied, fmt::format("cannot write {}", file)};
 }
 
+std::string quote_output(const Engine& engine, const std::string& id, const std::string& file) {
+  static_cast<void>(keep_output(engine, id, file).ok());  // Ignored: then the end of the file says less.
+  return fmt::format("the end of {}:\n{}", file, os::tail(file));
+}
+
 Result<int> wait_for_container(const Engine& engine, const std::string& id, Duration limit) {
   const auto answer = engine.ask("POST", "/containers/" + id + "/wait", {}, limit);
   if (!answer.ok()) return answer.error();
-  const auto root = parse_answer(*answer, "a container's exit");
-  if (!root.ok()) return root.error();
-  return static_cast<int>(os::number_at(*root, "/StatusCode"));
+  const json::value root = os::read_json(*answer);
+  if (root.is_null()) return strange_answer("a container's exit");
+  return static_cast<int>(os::number_at(root, "/StatusCode"));
 }
 
 Status remove_container(const Engine& engine, const std::string& id) {
@@ -279,10 +261,12 @@ Status remove_container(const Engine& engine, const std::string& id) {
   return answer.error();
 }
 
-Result<Network> create_network(const Engine& engine, const std::string& name, const Labels& labels,
-                               bool is_internal) {
-  json::object body{
-      {"Name", name}, {"CheckDuplicate", true}, {"Internal", is_internal}, {"Labels", to_object(labels)}};
+Result<std::string> create_network(const Engine& engine, const std::string& name, const Labels& labels,
+                                   bool is_internal) {
+  json::object body{{"Name", name},
+                    {"CheckDuplicate", true},
+                    {"Internal", is_internal},
+                    {"Labels", json::value_from(labels)}};
   Error last;
   // Only in a subnet that was asked for may containers ask for addresses; which one is free the engine knows.
   // Between its answer and our wish another run may take it.
@@ -293,19 +277,14 @@ Result<Network> create_network(const Engine& engine, const std::string& name, co
     if (!drawn.ok()) return drawn.error();
     const auto seen = engine.ask("GET", "/networks/" + name);
     if (!seen.ok()) return seen.error();
-    const auto root = parse_answer(*seen, name);
-    if (!root.ok()) return root.error();
-    const json::array& configs = os::list_at(*root, "/IPAM/Config");
+    const json::value root = os::read_json(*seen);
+    const json::array& configs = os::list_at(root, "/IPAM/Config");
     if (configs.empty()) return strange_answer(name);
-    const std::string subnet = os::text_at(configs[0], "/Subnet");
+    std::string subnet = os::text_at(configs[0], "/Subnet");
     if (const auto removed = engine.ask("DELETE", "/networks/" + name); !removed.ok()) return removed.error();
     body["IPAM"] = json::object{{"Config", json::array{json::object{{"Subnet", subnet}}}}};
     const auto made = engine.ask("POST", "/networks/create", json::serialize(body));
-    if (made.ok()) {
-      const auto created = parse_answer(*made, name);
-      if (!created.ok()) return created.error();
-      return Network{os::text_at(*created, "/Id"), subnet};
-    }
+    if (made.ok()) return subnet;
     last = made.error();
   }
   return last;

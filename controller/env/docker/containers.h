@@ -84,7 +84,6 @@ struct ContainerEntry {
   Labels labels;
   std::int64_t created = 0;  ///< seconds since 1970
 };
-[[nodiscard]] Result<std::vector<ContainerEntry>> parse_containers(std::string_view body);
 
 /// A container has ended.
 struct ContainerEnd {
@@ -117,18 +116,17 @@ struct ContainerEnd {
 /// The same, into a file in place of what is there.
 [[nodiscard]] Status keep_output(const Engine& engine, const std::string& id, const std::string& file,
                                  std::int64_t since = 0);
+/// Keeps it as far as it can, and quotes the end of that file for a message.
+[[nodiscard]] std::string quote_output(const Engine& engine, const std::string& id, const std::string& file);
 /// Until it has ended, at most so long; its exit code.
 [[nodiscard]] Result<int> wait_for_container(const Engine& engine, const std::string& id, Duration limit);
 /// Kills it when it runs. One that is gone already needs nothing.
 [[nodiscard]] Status remove_container(const Engine& engine, const std::string& id);
 
-struct Network {
-  std::string id;
-  std::string subnet;  ///< "172.18.0.0/16"
-};
-/// One whose containers may be given addresses. `is_internal`: it has no way out of this machine.
-[[nodiscard]] Result<Network> create_network(const Engine& engine, const std::string& name,
-                                             const Labels& labels, bool is_internal = true);
+/// Makes a network whose containers may be given addresses, and gives its subnet: "172.18.0.0/16".
+/// `is_internal`: it has no way out of this machine.
+[[nodiscard]] Result<std::string> create_network(const Engine& engine, const std::string& name,
+                                                 const Labels& labels, bool is_internal = true);
 /// `count` addresses of a subnet, its first left to the engine. kUnsupported: it is too small.
 [[nodiscard]] Result<std::vector<std::string>> addresses_in(std::string_view subnet, std::size_t count);
 

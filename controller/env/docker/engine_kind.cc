@@ -78,24 +78,19 @@ std::string problem_of_engine(const Engine& engine, const boost::json::value& ve
 
 }  // namespace
 
-Status check_engine_kind(const Engine& engine) {
-  const auto version = engine.ask("GET", "/version");
-  if (!version.ok()) return version.error();
-  const auto info = engine.ask("GET", "/info");
-  // An authorization plugin may deny this request and still allow all that a run needs.
-  if (!info.ok() && info.error().code != ErrorCode::kPermissionDenied) return info.error();
-  const std::string problem =
-      problem_of_engine(engine, os::read_json(*version), os::read_json(info.ok() ? *info : ""));
-  if (problem.empty()) return {};
-  return Error{ErrorCode::kUnsupported,
-               fmt::format("the engine at {} {}. {}", engine.description(), problem, kUseAnotherEngine)};
-}
-
 Result<Engine> find_usable_engine() {
   auto engine = Engine::find();
   if (!engine.ok()) return engine;
-  if (Status usable = check_engine_kind(*engine); !usable.ok()) return usable.error();
-  return engine;
+  const auto version = engine->ask("GET", "/version");
+  if (!version.ok()) return version.error();
+  const auto info = engine->ask("GET", "/info");
+  // An authorization plugin may deny this request and still allow all that a run needs.
+  if (!info.ok() && info.error().code != ErrorCode::kPermissionDenied) return info.error();
+  const std::string problem =
+      problem_of_engine(*engine, os::read_json(*version), os::read_json(info.ok() ? *info : ""));
+  if (problem.empty()) return engine;
+  return Error{ErrorCode::kUnsupported,
+               fmt::format("the engine at {} {}. {}", engine->description(), problem, kUseAnotherEngine)};
 }
 
 }  // namespace ordeal::env::docker

@@ -6,11 +6,8 @@
 
 namespace ordeal::env::docker {
 
-/// kUnsupported, with the reason and what to do: Podman, Docker Desktop, an engine under another kernel, or a
-/// rootless engine whose namespaces this process has not entered. Other errors are those of Engine::ask.
-[[nodiscard]] Status check_engine_kind(const Engine& engine);
-
-/// Engine::find, then check_engine_kind.
+/// As Engine::find. Also kUnsupported, with the reason and what to do: Podman, Docker Desktop, an engine
+/// under another kernel, or a rootless engine whose namespaces this process has not entered.
 [[nodiscard]] Result<Engine> find_usable_engine();
 
 }  // namespace ordeal::env::docker

@@ -41,9 +41,7 @@ Result<std::vector<LeftNetwork>> list_networks(const Engine& engine, const std::
   std::vector<LeftNetwork> networks;
   for (const boost::json::value& entry : os::list_at(root, "")) {
     if (!entry.is_object()) continue;
-    LeftNetwork network;
-    network.id = os::text_at(entry, "/Id");
-    network.created = seconds_of(os::text_at(entry, "/Created"));
+    LeftNetwork network{os::text_at(entry, "/Id"), {}, seconds_of(os::text_at(entry, "/Created"))};
     if (os::part_at(entry, "/Labels").is_object()) {
       for (const char* name : {kRunLabel, kControllerLabel})
         network.labels[name] = os::text_at(entry, fmt::format("/Labels/{}", name));

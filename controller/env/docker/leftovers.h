@@ -20,6 +20,11 @@ inline constexpr const char* kCpuLabel = "ordeal.cpu";
 /// The file that gets what the container writes.
 inline constexpr const char* kLogLabel = "ordeal.log";
 
+/// For everything that this process makes for the run.
+[[nodiscard]] inline Labels labels_of_run(const std::string& run) {
+  return {{kRunLabel, run}, {kControllerLabel, controller_name()}};
+}
+
 /// Lets go of containers that are not ours, removes all that are, whose logs are kept, then the volumes,
 /// the images and the networks. The
 /// first thing that did not work, if any.
