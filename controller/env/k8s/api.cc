@@ -242,10 +242,25 @@ Result<std::string> Api::ask(Question question) {
   }
 }
 
+Status Api::tell(const char* method, std::string_view resource, std::string body) {
+  const auto answer = ask({method, path(resource), std::move(body)});
+  return answer.ok() ? Status() : answer.error();
+}
+
+Result<json::value> Api::get(std::string_view resource) {
+  const auto answer = ask({"GET", path(resource)});
+  if (!answer.ok()) return answer.error();
+  return read_json(*answer);
+}
+
+json::value Api::get_or_null(std::string_view resource) {
+  Result<json::value> answer = get(resource);
+  return answer.ok() ? *std::move(answer) : json::value();
+}
+
 Status Api::remove(std::string_view resource) {
-  const auto answer = ask({"DELETE", path(resource), R"({"propagationPolicy":"Background"})"});
-  if (answer.ok() || answer.error().code == ErrorCode::kNotFound) return {};
-  return answer.error();
+  const Status done = tell("DELETE", resource, R"({"propagationPolicy":"Background"})");
+  return done.ok() || done.error().code == ErrorCode::kNotFound ? Status() : done;
 }
 
 void Api::wait() {
@@ -253,6 +268,7 @@ void Api::wait() {
 }
 
 std::string Api::path(std::string_view resource) const {
+  if (resource.starts_with('/')) return std::string(resource);
   const std::string_view group = group_of(resource);
   return fmt::format("{}{}/v1/namespaces/{}/{}", group.empty() ? "/api" : "/apis/", group, access_.name_space,
                      resource);

@@ -6,6 +6,8 @@
 #include "common/time.h"
 #include "controller/env/k8s/access.h"
 
+#include <boost/json/value.hpp>
+
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,12 +35,18 @@ class Api {
   /// The body of the answer. kPermissionDenied: 401, 403; kNotFound: 404, 410; kUnavailable: 409, 429;
   /// kInvalidArgument: 400, 413, 422; kInternal: others, or no answer. With the server's own words.
   [[nodiscard]] Result<std::string> ask(Question question);
+  /// The same for a question whose answer does not matter. `resource`: as for `path`.
+  [[nodiscard]] Status tell(const char* method, std::string_view resource, std::string body = {});
+  /// The same for GET, with the answer parsed.
+  [[nodiscard]] Result<boost::json::value> get(std::string_view resource);
+  /// Null in place of an error.
+  [[nodiscard]] boost::json::value get_or_null(std::string_view resource);
   /// Deletes an object with all that it owns. One that is gone already is fine.
   [[nodiscard]] Status remove(std::string_view resource);
   /// Returns when something has come for some request, or after a twentieth of a second.
   void wait();
 
-  /// Of "pods", "statefulsets/etcd" and the like, in our namespace.
+  /// Of "pods", "statefulsets/etcd" and the like, in our namespace. A whole path stays as it is.
   [[nodiscard]] std::string path(std::string_view resource) const;
   [[nodiscard]] const Access& access() const { return access_; }
 

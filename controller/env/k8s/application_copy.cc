@@ -274,9 +274,8 @@ class ApplicationCopy final : public SupervisedPods {
       if (needs_ready && !pod.ready) return not_yet(pod.name + " is not ready");
     }
     for (const std::string& name : installer_.jobs()) {
-      const auto job = api_.ask({"GET", api_.path("jobs/" + name)});
-      if (Status finished = job.ok() ? check_job(read_json(*job)) : job.error(); !finished.ok())
-        return finished;
+      const auto job = api_.get("jobs/" + name);
+      if (Status finished = job.ok() ? check_job(*job) : job.error(); !finished.ok()) return finished;
     }
     return {};
   }

@@ -46,20 +46,14 @@ Result<std::string> path_of_bearer(Api& api, const LabelBearer& bearer) {
   if (bearer.version == "v1" && bearer.kind == "Namespace") return path("namespaces", false);
   if (const auto known = usual.find(bearer.version + " " + bearer.kind); known != usual.end())
     return path(known->second, true);
-  const auto answer = api.ask({"GET", root});
-  if (!answer.ok()) return answer.error();
-  const json::value offered = read_json(*answer);
-  for (const json::value& resource : list_at(offered, "/resources")) {
+  const auto offered = api.get(root);
+  if (!offered.ok()) return offered.error();
+  for (const json::value& resource : list_at(*offered, "/resources")) {
     const std::string plural = text_at(resource, "/name");
     if (text_at(resource, "/kind") == bearer.kind && plural.find('/') == std::string::npos)
       return path(plural, flag_at(resource, "/namespaced"));
   }
   return Error{ErrorCode::kNotFound, "the cluster does not have this kind"};
-}
-
-Result<std::string> read_bearer(Api& api, const LabelBearer& bearer) {
-  const auto path = path_of_bearer(api, bearer);
-  return path.ok() ? api.ask({"GET", *path}) : path;
 }
 
 Status judge_attach_label(const Access& access, const LabelBearer& bearer, const json::value& object) {
@@ -91,14 +85,15 @@ Result<std::vector<std::string>> check_attach_label(Api& api, const std::vector<
   for (; !due.empty(); due.pop_front()) {
     const LabelBearer bearer = due.front();
     if (!seen.insert(fmt::format("{} {} {}", bearer.version, bearer.kind, bearer.name)).second) continue;
-    const auto answer = read_bearer(api, bearer);
+    const auto path = path_of_bearer(api, bearer);
+    const auto answer = path.ok() ? api.get(*path) : path.error();
     if (!answer.ok()) {
       const ErrorCode code = answer.error().code;
       if (code == ErrorCode::kPermissionDenied) unread.push_back(bearer.text());
       if (code == ErrorCode::kPermissionDenied || code == ErrorCode::kNotFound) continue;
       return answer.error();
     }
-    const json::value object = read_json(*answer);
+    const json::value& object = *answer;
     if (!object.is_object())
       return Error{ErrorCode::kInternal,
                    fmt::format("{} answers, but is not a Kubernetes API server", api.access().server)};

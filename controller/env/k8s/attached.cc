@@ -40,7 +40,7 @@ Status send_agents_away(PodWatch& watch, const std::string& run, const std::stri
       for (const auto& [called, container] : pod.containers) {
         if (!called.starts_with(run) || !(container.running || container.starting())) continue;
         if (container.running)
-          requests.push_back(to_pod_agent(pod.ipv4, token, "POST", "/quit", port_of_agent(called)));
+          requests.push_back(to_pod_agent(pod.ipv4, token, "POST", "/quit", "", port_of_agent(called)));
         status = not_yet(fmt::format("the agent in {} is still running. It exits within 2 minutes", name));
       }
     }
@@ -269,8 +269,7 @@ class AttachedSet final : public PodCluster {
     std::vector<HttpRequest> requests;
     for (std::size_t i = 0; i <= target_.more_containers.size(); ++i) {
       requests.push_back(
-          to_pod_agent(pod.ipv4, token_, method, path, i == 0 ? kAgentPort : extra_agent_port(i - 1)));
-      requests.back().body = body;
+          to_pod_agent(pod.ipv4, token_, method, path, body, i == 0 ? kAgentPort : extra_agent_port(i - 1)));
     }
     return requests;
   }

@@ -37,8 +37,7 @@ TrafficEnd this_controller(Api& api, const std::string& node_address) {
   if (api.access().in_pod && ::gethostname(host.data(), host.size() - 1) == 0) {
     // A list, which every run may ask for.
     const std::string fields = os::percent_encode(fmt::format("metadata.name={}", host.data()));
-    const auto answer = api.ask({"GET", api.path("pods?fieldSelector=" + fields)});
-    const json::value pods = answer.ok() ? read_json(*answer) : json::value();
+    const json::value pods = api.get_or_null("pods?fieldSelector=" + fields);
     if (!list_at(pods, "/items").empty()) return traffic_end_of(list_at(pods, "/items").front());
   }
   return {false, {}, own_address_toward(node_address)};
@@ -48,9 +47,9 @@ Result<RunTraffic> traffic_of_target(Api& api, const Settings& settings, const T
                                      const std::string& attach) {
   RunTraffic traffic;
   for (const std::string& pod : target.pods) {
-    const auto answer = api.ask({"GET", api.path("pods/" + pod)});
+    const auto answer = api.get("pods/" + pod);
     if (!answer.ok()) return answer.error();
-    add_traffic_node(traffic, read_json(*answer));
+    add_traffic_node(traffic, *answer);
   }
   for (std::size_t i = 0; i < target.more_containers.size(); ++i)
     traffic.more_agent_ports.insert({"TCP", extra_agent_port(i)});
@@ -64,10 +63,9 @@ Result<RunTraffic> traffic_of_new_nodes(Api& api, const Settings& settings) {
   const bool borrows = !settings.stateful_set.empty();
   TrafficEnd node = future_pod(settings);
   if (borrows) {
-    const auto set = api.ask({"GET", api.path("statefulsets/" + settings.stateful_set)});
+    const auto set = api.get("statefulsets/" + settings.stateful_set);
     if (!set.ok()) return set.error();
-    const json::value object = read_json(*set);
-    node = traffic_end_of(part_at(object, "/spec/template"));
+    node = traffic_end_of(part_at(*set, "/spec/template"));
   }
   RunTraffic traffic;
   traffic.nodes = {node, node};
@@ -83,19 +81,17 @@ Result<RunTraffic> traffic_of_new_nodes(Api& api, const Settings& settings) {
 Result<std::string> network_warning(Api& api, const Settings& settings, const Target* target,
                                     const std::string& attach) {
   const std::string& name_space = api.access().name_space;
-  const auto listed = api.ask({"GET", api.path("networkpolicies")});
-  if (!listed.ok()) return listed.error();
-  const json::value list = read_json(*listed);
-  if (list_at(list, "/items").empty()) return std::string();
+  const auto list = api.get("networkpolicies");
+  if (!list.ok()) return list.error();
+  if (list_at(*list, "/items").empty()) return std::string();
   const auto traffic = target != nullptr ? traffic_of_target(api, settings, *target, attach)
                                          : traffic_of_new_nodes(api, settings);
   if (!traffic.ok()) return traffic.error();
   // Ignored if it cannot be read: rules mostly use the one label that every namespace has.
-  const auto object = api.ask({"GET", "/api/v1/namespaces/" + name_space});
-  auto labels = traffic_end_of(object.ok() ? read_json(*object) : json::value()).labels;
+  auto labels = traffic_end_of(api.get_or_null("/api/v1/namespaces/" + name_space)).labels;
   labels["kubernetes.io/metadata.name"] = name_space;
   return blocked_traffic_text(
-      find_blocked_traffic(NetworkPolicies(list_at(list, "/items"), std::move(labels)), *traffic),
+      find_blocked_traffic(NetworkPolicies(list_at(*list, "/items"), std::move(labels)), *traffic),
       name_space);
 }
 
@@ -139,15 +135,6 @@ Rights rights_for_safety(const std::string& name_space, bool attaches) {
   rights.push_back({"namespaces", {"get"}, name_space});
   for (const char* owner : {"deployments", "replicasets", "daemonsets"}) rights.push_back({owner, {"get"}});
   return rights;
-}
-
-Status add_safety_rights(Api& api, bool attaches, Rights& rights) {
-  for (const Right& right : rights_for_safety(api.access().name_space, attaches)) {
-    const auto missing = missing_rights(api, {right});
-    if (!missing.ok()) return missing.error();
-    if (missing->empty()) rights.push_back(right);
-  }
-  return {};
 }
 
 }  // namespace ordeal::env::k8s

@@ -23,7 +23,5 @@ namespace ordeal::env::k8s {
 /// What a run can do without: to read the label that forbids attaching, to create Events, and to read
 /// NetworkPolicies.
 [[nodiscard]] Rights rights_for_safety(const std::string& name_space, bool attaches);
-/// Adds those of them that we have to the `rights` of a Job. RBAC lets nobody grant more.
-[[nodiscard]] Status add_safety_rights(Api& api, bool attaches, Rights& rights);
 
 }  // namespace ordeal::env::k8s

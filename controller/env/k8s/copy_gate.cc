@@ -35,8 +35,7 @@ void CopyGate::tend(const std::map<std::string, Pod>& pods, const std::map<std::
     json::object object = {{"addresses", json::value_from(addresses)}};
     if (node != kNoNode) object["node"] = node_name(node);
     const Agent& agent = agents_[pod.container(kCopyAgent).id];
-    HttpRequest request = to_pod_agent(pod.ipv4, token, "PUT", "/copy");
-    request.body = json::serialize(object);
+    const HttpRequest request = to_pod_agent(pod.ipv4, token, "PUT", "/copy", json::serialize(object));
     if (agent.told == request.body) continue;
     // A pod on a lost machine must not hold up all others.
     are_all_told = are_all_told && !agent.failure.empty();

@@ -34,15 +34,14 @@ std::string namespace_manifest(const std::string& name, const std::string& job) 
 }
 
 Status ask_of_lent_namespaces(Api& api, const std::string& job, const char* method, const std::string& body) {
-  const auto answer = api.ask(
-      {"GET", fmt::format("{}?labelSelector={}", kNamespaces, os::percent_encode(run_selector(job)))});
+  const auto list =
+      api.get(fmt::format("{}?labelSelector={}", kNamespaces, os::percent_encode(run_selector(job))));
   // Who may not list namespaces has lent none.
-  if (!answer.ok()) return answer.error().code == ErrorCode::kPermissionDenied ? Status() : answer.error();
-  const json::value list = read_json(*answer);
-  for (const json::value& each : list_at(list, "/items")) {
+  if (!list.ok()) return list.error().code == ErrorCode::kPermissionDenied ? Status() : list.error();
+  for (const json::value& each : list_at(*list, "/items")) {
     if (!text_at(each, "/metadata/deletionTimestamp").empty()) continue;
-    const auto done =
-        api.ask({method, fmt::format("{}/{}", kNamespaces, text_at(each, "/metadata/name")), body});
+    const Status done =
+        api.tell(method, fmt::format("{}/{}", kNamespaces, text_at(each, "/metadata/name")), body);
     if (!done.ok() && done.error().code != ErrorCode::kNotFound) return done.error();
   }
   return {};
@@ -62,8 +61,7 @@ Status try_namespace(Api& api) {
 }
 
 Status create_namespace(Api& api, const std::string& job) {
-  const auto made = api.ask({"POST", kNamespaces, namespace_manifest(api.access().name_space, job)});
-  return made.ok() ? Status() : made.error();
+  return api.tell("POST", kNamespaces, namespace_manifest(api.access().name_space, job));
 }
 
 Status remove_namespace(Api& api) {
@@ -75,15 +73,13 @@ Status remove_namespace(Api& api) {
 }
 
 std::string retained_volumes_text(Api& api) {
-  const auto answer = api.ask({"GET", api.path("persistentvolumeclaims")});
-  const json::value claims = read_json(answer.ok() ? *answer : "");
+  const json::value claims = api.get_or_null("persistentvolumeclaims");
   std::vector<std::string> names;
   for (const json::value& claim : list_at(claims, "/items")) {
     const std::string name = text_at(claim, "/spec/volumeName");
     if (name.empty()) continue;
-    const auto volume = api.ask({"GET", "/api/v1/persistentvolumes/" + os::percent_encode(name)});
-    if (volume.ok() && text_at(read_json(*volume), "/spec/persistentVolumeReclaimPolicy") == "Retain")
-      names.push_back(name);
+    const json::value volume = api.get_or_null("/api/v1/persistentvolumes/" + os::percent_encode(name));
+    if (text_at(volume, "/spec/persistentVolumeReclaimPolicy") == "Retain") names.push_back(name);
   }
   if (names.empty()) return {};
   return fmt::format("the storage class retains the copy's volumes. Remove them with `kubectl delete pv {}`",
@@ -102,14 +98,14 @@ Status empty_namespace(Api& api) {
                            "poddisruptionbudgets", "persistentvolumeclaims", "services", "configmaps",
                            "secrets", "rolebindings", "roles", "serviceaccounts"}) {
     for (;; ::poll(nullptr, 0, kLookEveryMs)) {
-      const auto left = api.ask({"GET", api.path(kind + others)});
+      const auto left = api.get(kind + others);
       if (!left.ok()) return left.error();
-      if (const json::value list = read_json(*left); list_at(list, "/items").empty()) break;
+      if (list_at(*left, "/items").empty()) break;
       if (os::monotonic_now() > end)
         return not_yet(
             fmt::format("the {} of an earlier run are still in namespace {}", kind, api.access().name_space));
-      const auto removed = api.ask({"DELETE", api.path(kind + others),
-                                    R"({"propagationPolicy":"Background","gracePeriodSeconds":1})"});
+      const Status removed =
+          api.tell("DELETE", kind + others, R"({"propagationPolicy":"Background","gracePeriodSeconds":1})");
       if (!removed.ok() && removed.error().code != ErrorCode::kNotFound) return removed.error();
     }
   }
@@ -117,20 +113,17 @@ Status empty_namespace(Api& api) {
 }
 
 Rendering rendering_for(const std::string& name_space, Api& api) {
-  const auto get = [&](const std::string& path) {
-    const auto answer = api.ask({"GET", path});
-    return read_json(answer.ok() ? *answer : "");  // Ignored: Helm then has its defaults.
-  };
-  Rendering rendering{name_space, text_at(get("/version"), "/gitVersion")};
+  // Ignored if the cluster does not say: Helm then has its defaults.
+  Rendering rendering{name_space, text_at(api.get_or_null("/version"), "/gitVersion")};
   std::vector<std::string> versions = {"v1"};
-  const json::value groups = get("/apis");
+  const json::value groups = api.get_or_null("/apis");
   for (const json::value& group : list_at(groups, "/groups")) {
     for (const json::value& version : list_at(group, "/versions"))
       versions.push_back(text_at(version, "/groupVersion"));
   }
   std::set<std::string> apis(versions.begin(), versions.end());
   for (const std::string& version : versions) {
-    const json::value offered = get((version == "v1" ? "/api/" : "/apis/") + version);
+    const json::value offered = api.get_or_null((version == "v1" ? "/api/" : "/apis/") + version);
     for (const json::value& resource : list_at(offered, "/resources"))
       apis.insert(version + "/" + text_at(resource, "/kind"));
   }
@@ -155,8 +148,7 @@ Result<Application> application_in(const Rendering& rendering, const Application
   }
   // The kubelet reports one that is missing.
   for (const std::string& name : names) {
-    const auto found = own.ask({"GET", own.path("secrets/" + os::percent_encode(name))});
-    const json::value secret = read_json(found.ok() ? *found : "");
+    const json::value secret = own.get_or_null("secrets/" + os::percent_encode(name));
     if (text_at(secret, "/type").starts_with("kubernetes.io/docker")) objects.push_back(secret);
   }
   copy->shared = json::serialize(objects);

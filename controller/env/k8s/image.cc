@@ -30,8 +30,6 @@ int note_library(dl_phdr_info* library, std::size_t, void* files) {
   return 0;
 }
 
-}  // namespace
-
 Result<std::string> make_image_archive(const std::string& tag, const docker::ImageContent& content) {
   const auto layer = docker::pack_root(content);
   if (!layer.ok()) return layer.error();
@@ -49,6 +47,8 @@ Result<std::string> make_image_archive(const std::string& tag, const docker::Ima
   if (!done.ok()) return done.error();
   return std::move(archive).finish();
 }
+
+}  // namespace
 
 Result<std::size_t> write_image(const std::string& tag, const docker::ImageContent& content,
                                 const std::string& file) {

@@ -17,11 +17,8 @@ inline constexpr const char* kArchitecture = "arm64";
 inline constexpr const char* kArchitecture = "amd64";
 #endif
 
-/// An archive as `docker save` writes it, with `ordeal` and its plans too. Errors as docker::pack_root.
-[[nodiscard]] Result<std::string> make_image_archive(const std::string& tag,
-                                                     const docker::ImageContent& content);
-
-/// Checks the tag, writes that archive to `file`, and returns its size in bytes.
+/// Checks the tag, and writes an archive as `docker save` does, with `ordeal` and its plans too. Returns its
+/// size in bytes. Other errors are those of docker::pack_root.
 [[nodiscard]] Result<std::size_t> write_image(const std::string& tag, const docker::ImageContent& content,
                                               const std::string& file);
 

@@ -159,7 +159,11 @@ Result<Rights> rights_of_controller(Api& api, const Settings& settings, const st
     if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
       rights.push_back(right);
   }
-  if (Status added = add_safety_rights(api, !attach.empty(), rights); !added.ok()) return added.error();
+  for (const Right& right : rights_for_safety(api.access().name_space, !attach.empty())) {
+    const auto missing = missing_rights(api, {right});
+    if (!missing.ok()) return missing.error();
+    if (missing->empty()) rights.push_back(right);
+  }
   return rights;
 }
 
@@ -171,7 +175,7 @@ Result<std::string> create_job_with_account(Api& api, const Owner& owner, Rights
   for (const auto& [kind, body] : {std::pair("serviceaccounts", empty_manifest(owner)),
                                    {"roles", role_manifest(owner, rights)},
                                    {"rolebindings", binding_manifest(owner)}}) {
-    if (const auto made = api.ask({"POST", api.path(kind), body}); !made.ok()) return made.error();
+    if (const Status made = api.tell("POST", kind, body); !made.ok()) return made.error();
   }
   return api.ask({"POST", api.path("jobs"), job});
 }

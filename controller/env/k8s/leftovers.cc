@@ -14,20 +14,16 @@ namespace {
 /// `path` lists objects of which each stands for a run. `command` removes one by hand.
 Status remove_dead(Api& api, const std::string& path, const std::string& command,
                    std::vector<std::string>& lines) {
-  const auto answer = api.ask(
-      {"GET", path + "?labelSelector=" + os::percent_encode(fmt::format("{}=ordeal", kManagerLabel))});
-  if (!answer.ok()) return answer.error();
-  const json::value list = read_json(*answer);
-  for (const json::value& object : list_at(list, "/items")) {
+  const auto list =
+      api.get(path + "?labelSelector=" + os::percent_encode(fmt::format("{}=ordeal", kManagerLabel)));
+  if (!list.ok()) return list.error();
+  for (const json::value& object : list_at(*list, "/items")) {
     const std::string run = text_at(object, "/metadata/name");
     if (!text_at(object, "/metadata/deletionTimestamp").empty()) continue;
     switch (
         docker::life_of(text_at(object, fmt::format("/metadata/annotations/{}", docker::kControllerLabel)))) {
       case docker::Life::kDead:
-        if (const auto removed =
-                api.ask({"DELETE", fmt::format("{}/{}", path, run), R"({"propagationPolicy":"Background"})"});
-            !removed.ok() && removed.error().code != ErrorCode::kNotFound)
-          return removed.error();
+        if (Status removed = api.remove(fmt::format("{}/{}", path, run)); !removed.ok()) return removed;
         lines.push_back("removed " + run);
         break;
       case docker::Life::kAlive:

@@ -40,8 +40,8 @@ Result<Right> create_mailbox(Api& api, const Owner& job) {
   const auto missing = missing_rights(api, rights_for_one_mailbox());
   if (!missing.ok()) return missing.error();
   if (!missing->empty()) return Right{"configmaps", {"get"}};
-  const auto made = api.ask({"POST", api.path("configmaps"), empty_manifest(job)});
-  if (!made.ok()) return made.error();
+  if (const Status made = api.tell("POST", "configmaps", empty_manifest(job)); !made.ok())
+    return made.error();
   return Right{"configmaps", {"get", "watch"}, job.name};
 }
 
@@ -60,11 +60,11 @@ void Outbox::forget(const std::string& recipient) {
 
 Status Outbox::open() {
   if (shared_) return {};
-  const auto answer = api_.ask({"GET", api_.path("configmaps/" + job_.name)});
+  const auto answer = api_.get("configmaps/" + job_.name);
   if (!answer.ok() && answer.error().code != ErrorCode::kNotFound) return answer.error();
   shared_ = answer.ok();
-  const json::value mailbox = read_json(answer.ok() ? *answer : "");
-  for (const auto& entry : os::object_at(mailbox, "/data"))
+  if (!answer.ok()) return {};
+  for (const auto& entry : os::object_at(*answer, "/data"))
     numbers_[std::string(entry.key())] = parse_letter(text_at(entry.value(), "")).number;
   return {};
 }
@@ -74,10 +74,9 @@ Status Outbox::patch(const std::string& recipient, const Letter& letter) {
   json::object& data = change["data"].emplace_object();
   for (const std::string& ended : forgotten_) data[ended] = nullptr;
   data[recipient] = letter_value(letter);
-  const auto patched = api_.ask({"PATCH", api_.path("configmaps/" + job_.name), json::serialize(change)});
-  if (!patched.ok()) return patched.error();
-  forgotten_.clear();
-  return {};
+  Status patched = api_.tell("PATCH", "configmaps/" + job_.name, json::serialize(change));
+  if (patched.ok()) forgotten_.clear();
+  return patched;
 }
 
 /// Skips the numbers that an earlier process has used.

@@ -68,15 +68,6 @@ Obstacle obstacle_from(std::string_view what, std::string_view refusal) {
 
 }  // namespace
 
-std::string advice_on(std::string_view refusal) {
-  std::string advice;
-  for (const KnownRefusal& known : kKnownRefusals) {
-    if (mentions(refusal, known.words) && !mentions(advice, known.advice))
-      advice.append(advice.empty() ? "" : " ").append(known.advice);
-  }
-  return advice;
-}
-
 std::string with_advice(std::string_view refusal) {
   // What comes before has the pod's name, which is another at each try. The scheduler's thoughts on
   // preemption repeat its reasons.
@@ -84,7 +75,11 @@ std::string with_advice(std::string_view refusal) {
   if (const std::size_t at = refusal.find(kForbidden); at != std::string_view::npos)
     refusal.remove_prefix(at + kForbidden.size());
   refusal = refusal.substr(0, refusal.find(" preemption: "));
-  const std::string advice = advice_on(refusal);
+  std::string advice;
+  for (const KnownRefusal& known : kKnownRefusals) {
+    if (mentions(refusal, known.words) && !mentions(advice, known.advice))
+      advice.append(advice.empty() ? "" : " ").append(known.advice);
+  }
   return printable(refusal) + (advice.empty() ? "" : "\n") + advice;
 }
 
@@ -113,9 +108,8 @@ std::vector<Obstacle> find_obstacles(Api& api, const std::string& owner, const P
   if (owner.empty()) return found;
   const std::string fields =
       os::percent_encode("reason=FailedCreate" + (owner == kAnyOwner ? "" : ",involvedObject.name=" + owner));
-  const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + fields)});
-  if (!answer.ok()) return found;  // Ignored: the permission is optional.
-  const json::value events = read_json(*answer);
+  // Ignored if it fails: the permission is optional.
+  const json::value events = api.get_or_null("events?fieldSelector=" + fields);
   for (const json::value& event : list_at(events, "/items")) {
     const std::string words = text_at(event, "/message");
     // The account is made a moment before the Job, and the API server may not have seen it yet.

@@ -19,9 +19,8 @@ struct Obstacle {
   bool lasting = false;  ///< waiting is in vain. A full quota may get room, and a full cluster may grow.
 };
 
-/// What to do about a refusal of the API server, the scheduler or the kubelet. Empty: nothing is known.
-[[nodiscard]] std::string advice_on(std::string_view refusal);
-/// The essence of the refusal, printable, and on a second line that advice.
+/// The essence of a refusal of the API server, the scheduler or the kubelet, printable. A second line says
+/// what to do about it, if that is known.
 [[nodiscard]] std::string with_advice(std::string_view refusal);
 
 /// By the pod's status alone. None: it runs, has ended, or is on its way.

@@ -106,10 +106,9 @@ Result<Target> with_replicas_restored(Api& api, const std::string& what, Target 
   if (restored.empty()) return target;
   const Status settled = PodWatch(api, target.selector).wait_until(kPodStartLimit, [&]() -> Status {
     for (const WorkloadName& workload : restored) {
-      const auto object = api.ask({"GET", api.path(resource_of(workload))});
+      const auto object = api.get(resource_of(workload));
       if (!object.ok()) return object.error();
-      if (!read_workload(read_json(*object)).is_settled)
-        return not_yet(workload.name + " is still being scaled");
+      if (!read_workload(*object).is_settled) return not_yet(workload.name + " is still being scaled");
     }
     return {};
   });

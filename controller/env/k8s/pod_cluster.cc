@@ -181,8 +181,7 @@ Status PodCluster::check_agents() const {
 Status PodCluster::tell_agents(const std::string& method, const std::string& path, const std::string& body) {
   std::vector<Healthy> wanted;
   for (Member& member : members_) {
-    HttpRequest request = to_pod_agent(endpoints_[member.node.value() - 1].ipv4, token_, method, path);
-    request.body = body;
+    HttpRequest request = to_pod_agent(endpoints_[member.node.value() - 1].ipv4, token_, method, path, body);
     wanted.push_back({"the agent in " + member.pod, std::move(request), [this, &member] {
                         return fmt::format(
                             "check that NetworkPolicies allow TCP {} and UDP {}. If this machine cannot "
@@ -369,13 +368,8 @@ void SupervisedPods::on_node_line(Member& member, const std::string& line) {
 }
 
 HttpRequest to_pod_agent(const std::string& address, const std::string& token, const std::string& method,
-                         const std::string& path, std::uint16_t port) {
-  HttpRequest request;
-  request.method = method;
-  request.url = fmt::format("http://{}:{}{}", address, port, path);
-  request.bearer_token = token;
-  request.timeout = seconds(8);
-  return request;
+                         const std::string& path, const std::string& body, std::uint16_t port) {
+  return {method, fmt::format("http://{}:{}{}", address, port, path), body, token, "", seconds(8)};
 }
 
 }  // namespace ordeal::env::k8s

@@ -192,6 +192,6 @@ class SupervisedPods : public PodCluster {
 
 [[nodiscard]] HttpRequest to_pod_agent(const std::string& address, const std::string& token,
                                        const std::string& method, const std::string& path,
-                                       std::uint16_t port = kAgentPort);
+                                       const std::string& body = {}, std::uint16_t port = kAgentPort);
 
 }  // namespace ordeal::env::k8s

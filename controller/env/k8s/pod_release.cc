@@ -30,9 +30,8 @@ Status PodCluster::follow_services() {
 Status PodCluster::learn_zones() {
   const auto place = options_.plan == nullptr ? std::nullopt : find_place_target(*options_.plan);
   if (!place) return {};
-  const auto answer =
-      api_.ask({"GET", "/api/v1/nodes"});  // Ignored if it fails: a Service may tell them too.
-  const json::value machines = read_json(answer.ok() ? *answer : "");
+  // Ignored if it fails: a Service may tell them too.
+  const json::value machines = api_.get_or_null("/api/v1/nodes");
   for (const json::value& machine : list_at(machines, "/items"))
     zones_[text_at(machine, "/metadata/name")] =
         text_at(machine, "/metadata/labels/topology.kubernetes.io~1zone");

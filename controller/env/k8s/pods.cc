@@ -147,9 +147,8 @@ std::string why_stopped(Api& api, const Pod& pod, const std::string& container) 
   const std::string fields =
       fmt::format("reason=Killing,involvedObject.uid={},involvedObject.fieldPath=spec.{}{{{}}}", pod.uid,
                   pod.container(container).is_sidecar ? "initContainers" : "containers", container);
-  const auto answer = api.ask({"GET", api.path("events?fieldSelector=" + os::percent_encode(fields))});
-  if (!answer.ok()) return {};  // Ignored: then the exit code decides.
-  const json::value events = read_json(*answer);
+  // Ignored if it fails: then the exit code decides.
+  const json::value events = api.get_or_null("events?fieldSelector=" + os::percent_encode(fields));
   for (const json::value& event : list_at(events, "/items")) {
     // Times of one machine and of one width compare as text.
     if (text_at(event, "/lastTimestamp") > pod.container(container).ended_start)
@@ -163,12 +162,10 @@ bool may_be_stopped_unseen(Api& api, const Pod& pod, const std::string& containe
   // with fewer than this in sight it was still allowed to send.
   constexpr std::int64_t kEventsPerHour = 12;
   if (!pod.container(container).probed) return false;
-  const auto answer = api.ask(
-      {"GET", api.path("events?fieldSelector=" + os::percent_encode("involvedObject.uid=" + pod.uid))});
-  if (!answer.ok()) return true;
-  const json::value events = read_json(*answer);
+  const auto events = api.get("events?fieldSelector=" + os::percent_encode("involvedObject.uid=" + pod.uid));
+  if (!events.ok()) return true;
   std::int64_t sent = 0;
-  for (const json::value& event : list_at(events, "/items")) {
+  for (const json::value& event : list_at(*events, "/items")) {
     if (text_at(event, "/source/component") != kEventSource)
       sent += std::max<std::int64_t>(number_at(event, "/count"), 1);
   }

@@ -21,12 +21,15 @@ Rights rights_to_start(const Settings& settings) {
   return rights;
 }
 
-Rights rights_to_attach() {
-  return {{"statefulsets", {"get"}},
-          {"pods", {"get", "list", "watch"}},
-          {"pods/log", {"get"}},
-          {"events", {"list"}},
-          {"pods/ephemeralcontainers", {"patch"}}};
+Rights rights_for_target(std::string_view what) {
+  Rights rights = {{"statefulsets", {"get"}},
+                   {"pods", {"get", "list", "watch"}},
+                   {"pods/log", {"get"}},
+                   {"events", {"list"}},
+                   {"pods/ephemeralcontainers", {"patch"}}};
+  if (what.starts_with("deployment/") || what.starts_with("pods/"))
+    rights.push_back({"deployments", {"get"}});
+  return rights;
 }
 
 Rights rights_for_job() {

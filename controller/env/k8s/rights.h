@@ -16,7 +16,8 @@ struct Right {
 using Rights = std::vector<Right>;
 
 [[nodiscard]] Rights rights_to_start(const Settings& settings);
-[[nodiscard]] Rights rights_to_attach();
+/// What attaching to `what` needs.
+[[nodiscard]] Rights rights_for_target(std::string_view what);
 /// Beside those of the run, which the Job gets from who starts it.
 [[nodiscard]] Rights rights_for_job();
 

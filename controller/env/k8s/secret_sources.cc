@@ -64,7 +64,7 @@ Result<SecretSource> parse_secret_source(std::string_view entry) {
 }
 
 Status read_secret_value(Api& api, SecretSource& source) {
-  const auto answer = api.ask({"GET", api.path("secrets/" + source.secret)});
+  const auto answer = api.get("secrets/" + source.secret);
   if (!answer.ok() && answer.error().code == ErrorCode::kPermissionDenied) {
     source.unread = true;
     source.value = "unread-" + docker::draw_run_name();
@@ -75,9 +75,8 @@ Status read_secret_value(Api& api, SecretSource& source) {
         "--secret {0}: namespace {1} has no Secret {2}. Find it with `kubectl -n {1} get secrets`",
         source.name, api.access().name_space, source.secret));
   if (!answer.ok()) return answer.error();
-  const json::value object = read_json(*answer);
   std::vector<std::string> keys;
-  for (const auto& entry : os::object_at(object, "/data")) {
+  for (const auto& entry : os::object_at(*answer, "/data")) {
     keys.emplace_back(entry.key());
     if (keys.back() != source.key) continue;
     source.value = decode_base64(text_at(entry.value(), "")).value_or("");

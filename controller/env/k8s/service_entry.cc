@@ -30,13 +30,12 @@ std::string selector_of_slices(const std::map<WorkloadName, std::string>& servic
 }  // namespace
 
 Result<std::map<WorkloadName, std::string>> find_services(Api& api, const std::vector<Pod>& pods) {
-  const auto answer = api.ask({"GET", api.path("services")});
-  if (!answer.ok()) return answer.error();
-  const json::value list = read_json(*answer);
+  const auto list = api.get("services");
+  if (!list.ok()) return list.error();
   // By how many of the workload's pods it selects, and then by its rank.
   std::map<WorkloadName, std::pair<int, int>> best;
   std::map<WorkloadName, std::string> services;
-  for (const json::value& service : list_at(list, "/items")) {
+  for (const json::value& service : list_at(*list, "/items")) {
     std::map<WorkloadName, int> selected;
     for (const Pod& pod : pods) {
       json::object object;

@@ -50,7 +50,6 @@ class ServiceEntry final : public ListWatch {
   /// As Cluster::route, for the node of this workload whose pod is `own`.
   [[nodiscard]] Result<std::string> route(const WorkloadName& workload, const std::string& own,
                                           const std::set<std::string>& taken);
-  [[nodiscard]] bool leads_to(const WorkloadName& workload) const { return services_.contains(workload); }
   /// Whether the pod is a ready endpoint.
   [[nodiscard]] bool has(const std::string& pod) const;
   /// By machine. Reading the machines themselves would need a permission for the whole cluster.

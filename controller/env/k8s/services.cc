@@ -1,6 +1,7 @@
 #include "controller/env/k8s/services.h"
 
 #include "controller/env/k8s/json.h"
+#include "controller/plan/listed_faults.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -109,8 +110,7 @@ ServiceLookup look_up_service(Api& api, const Remote& service) {
 
 Status check_services(const Access& access, const Plan& plan) {
   std::set<std::string> texts;
-  for (const FaultRequest& standing : plan.standing_faults) texts.insert(standing.to);
-  for (const FaultEvent& event : plan.fault_events) texts.insert(event.request.to);
+  for (const ListedFault& listed : listed_faults(plan)) texts.insert(listed.request.to);
   for (const std::string& to : texts) {
     const Result<Remote> service = parse_remote(to);
     if (!service.ok() || service->kind != Remote::Kind::kService) continue;

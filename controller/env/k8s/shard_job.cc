@@ -122,8 +122,7 @@ Status tie_secret_to_job(Api& api, const std::string& name, const std::string& j
   metadata["ownerReferences"].emplace_array().push_back(
       json::object{{"apiVersion", "batch/v1"}, {"kind", "Job"}, {"name", name}, {"uid", job_uid}});
   metadata["annotations"].emplace_object()[docker::kControllerLabel] = docker::controller_name();
-  const auto patched = api.ask({"PATCH", api.path("secrets/" + name), json::serialize(patch)});
-  return patched.ok() ? Status() : patched.error();
+  return api.tell("PATCH", "secrets/" + name, json::serialize(patch));
 }
 
 /// Gives each shard a namespace, and its orders the application for that one.
@@ -187,10 +186,10 @@ Status create_shard_job(Api& api, const ShardJob& job, const ShardWork& work) {
 }
 
 Result<bool> adopt_shard_job(Api& api, const std::string& name) {
-  const auto answer = api.ask({"GET", api.path("jobs/" + name)});
+  const auto answer = api.get("jobs/" + name);
   if (!answer.ok() && answer.error().code == ErrorCode::kNotFound) return false;
   if (!answer.ok()) return answer.error();
-  const json::value job = read_json(*answer);
+  const json::value& job = *answer;
   if (!text_at(job, "/metadata/deletionTimestamp").empty()) return false;
   for (const json::value& condition : list_at(job, "/status/conditions")) {
     if (text_at(condition, "/status") == "True" && text_at(condition, "/type") != "Suspended") return false;
@@ -204,8 +203,7 @@ Result<bool> adopt_shard_job(Api& api, const std::string& name) {
 
 Status remove_shard_job(Api& api, const std::string& name) {
   // The pods need their Role, which the Secret owns, until they have removed their nodes.
-  const auto untied =
-      api.ask({"PATCH", api.path("secrets/" + name), R"({"metadata":{"ownerReferences":null}})"});
+  const Status untied = api.tell("PATCH", "secrets/" + name, R"({"metadata":{"ownerReferences":null}})");
   if (!untied.ok() && untied.error().code != ErrorCode::kNotFound) return untied.error();
   if (Status removed = api.remove("jobs/" + name); !removed.ok()) return removed;
   const Status gone = PodWatch(api, run_selector(name)).wait_until_gone(seconds(120));

@@ -72,7 +72,7 @@ class ShardFollower {
     const MonotonicTime now = os::monotonic_now();
     if (now < next_look_) return {};
     next_look_ = now + seconds(1);
-    const auto answer = api_.ask({"GET", api_.path("jobs/" + job_.name)});
+    const auto answer = api_.get("jobs/" + job_.name);
     if (!answer.ok() && answer.error().code == ErrorCode::kNotFound)
       return Error{ErrorCode::kInternal, fmt::format("Job {} was deleted before it had finished", job_.name)};
     if (!answer.ok()) {
@@ -83,7 +83,7 @@ class ShardFollower {
       return now < *silent_since_ + kShardSilenceLimit ? Status() : not_yet(answer.error().message);
     }
     silent_since_.reset();
-    const json::value job = read_json(*answer);
+    const json::value& job = *answer;
     if (!outbox_) outbox_.emplace(api_, Owner{job_.name, text_at(job, "/metadata/ownerReferences/0/uid")});
     if (flag_at(job, "/spec/suspend")) {  // A queue, such as Kueue, holds it back.
       if (!std::exchange(suspension_noted_, true))
@@ -175,8 +175,7 @@ class ShardFollower {
   /// No kubelet will confirm its end. The nodes of its run go with it.
   void force_deletion(const Pod& pod) {
     // Ignored: the permission is optional, and the shard's next pod does not depend on this.
-    static_cast<void>(
-        api_.ask({"DELETE", api_.path("pods/" + pod.name), R"({"gracePeriodSeconds":0})"}).ok());
+    static_cast<void>(api_.tell("DELETE", "pods/" + pod.name, R"({"gracePeriodSeconds":0})").ok());
   }
 
   /// It failed by itself, and was not evicted, preempted or refused by its machine.

@@ -20,15 +20,9 @@
 namespace ordeal::env::k8s {
 namespace {
 
-Status status_of(const Result<std::string>& answer) {
-  return answer.ok() ? Status() : answer.error();
-}
-
 /// `borrowed`: it was there before the run, and goes back to waiting for the next.
 Status take_down(Api& api, const std::string& name, bool borrowed) {
-  if (borrowed)
-    return status_of(
-        api.ask({"PATCH", api.path("statefulsets/" + name + "/scale"), R"({"spec":{"replicas":0}})"}));
+  if (borrowed) return api.tell("PATCH", "statefulsets/" + name + "/scale", R"({"spec":{"replicas":0}})");
   for (const char* kind : {"statefulsets/", "services/", "secrets/"}) {
     if (Status removed = api.remove(kind + name); !removed.ok()) return removed;
   }
@@ -81,11 +75,10 @@ class StartedCluster final : public SupervisedPods {
     if (!owner.ok()) return owner.error();
     const std::string service =
         service_manifest(*owner, is_built_in(options_.system) ? endpoints_.front().api_port : 0);
-    if (auto made = api_.ask({"POST", api_.path("services"), service}); !made.ok()) return made.error();
+    if (Status made = api_.tell("POST", "services", service); !made.ok()) return made;
     const bool traces = !refuses_tracing_sidecars(api_, settings_);
-    return status_of(
-        api_.ask({"POST", api_.path("statefulsets"),
-                  stateful_set_manifest(*owner, settings_, options_.system, options_.nodes, traces)}));
+    return api_.tell("POST", "statefulsets",
+                     stateful_set_manifest(*owner, settings_, options_.system, options_.nodes, traces));
   }
 
   Status borrow() {
@@ -99,12 +92,12 @@ class StartedCluster final : public SupervisedPods {
     if (!bundle.ok()) return bundle.error();
     const auto data = bundle->data();
     if (!data.ok()) return data.error();
-    done = status_of(api_.ask({"PATCH", api_.path("secrets/" + name_),
-                               fmt::format(R"([{{"op":"add","path":"/data","value":{}}}])", *data)}));
+    done = api_.tell("PATCH", "secrets/" + name_,
+                     fmt::format(R"([{{"op":"add","path":"/data","value":{}}}])", *data));
     if (!done.ok()) return done;
     take_charge();
-    return status_of(api_.ask({"PATCH", api_.path("statefulsets/" + name_ + "/scale"),
-                               fmt::format(R"({{"spec":{{"replicas":{}}}}})", options_.nodes)}));
+    return api_.tell("PATCH", "statefulsets/" + name_ + "/scale",
+                     fmt::format(R"({{"spec":{{"replicas":{}}}}})", options_.nodes));
   }
 
   void take_charge() {

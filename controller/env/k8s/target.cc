@@ -19,39 +19,11 @@
 namespace ordeal::env::k8s {
 namespace {
 
-Result<StatefulSet> find_stateful_set(Api& api, const std::string& name) {
-  if (Status good = check_name("StatefulSet", name); !good.ok()) return good.error();
-  const auto answer = api.ask({"GET", api.path("statefulsets/" + name)});
-  if (!answer.ok() && answer.error().code == ErrorCode::kNotFound)
-    return Error{ErrorCode::kNotFound, fmt::format("namespace {} has no StatefulSet {}. Find it with "
-                                                   "`kubectl get statefulsets -A`, and set --namespace",
-                                                   api.access().name_space, name)};
-  if (!answer.ok()) return answer.error();
-  const json::value object = read_json(*answer);
-  StatefulSet set;
-  // Without matchExpressions it may select more; pods are then picked by their names.
-  if (const json::object* labels = part_at(object, "/spec/selector/matchLabels").if_object()) {
-    for (const auto& label : *labels)
-      set.selector += fmt::format("{}{}={}", set.selector.empty() ? "" : ",", std::string(label.key()),
-                                  text_at(label.value(), ""));
-  }
-  set.service = text_at(object, "/spec/serviceName");
-  set.first = static_cast<std::uint32_t>(number_at(object, "/spec/ordinals/start"));
-  set.replicas = static_cast<std::uint32_t>(number_at(object, "/spec/replicas"));
-  set.has_claims = !list_at(object, "/spec/volumeClaimTemplates").empty();
-  set.ours = text_at(object, "/metadata/labels/app.kubernetes.io~1name") == "ordeal";
-  return set;
-}
-
-const json::value* find_named(const json::array& list, const std::string& name) {
-  const auto* found = std::find_if(list.begin(), list.end(),
-                                   [&](const json::value& item) { return text_at(item, "/name") == name; });
-  return found == list.end() ? nullptr : found;
-}
-
 bool can_hold_data(const json::value& pod, const json::value& mount) {
-  const json::value* volume = find_named(list_at(pod, "/spec/volumes"), text_at(mount, "/name"));
-  if (volume == nullptr) return false;
+  const json::array& volumes = list_at(pod, "/spec/volumes");
+  const auto* volume = std::ranges::find(volumes, text_at(mount, "/name"),
+                                         [](const json::value& each) { return text_at(each, "/name"); });
+  if (volume == volumes.end()) return false;
   for (const char* kind : {"/configMap", "/secret", "/projected", "/downwardAPI"}) {
     if (part_at(*volume, kind).is_object()) return false;
   }
@@ -140,14 +112,22 @@ void add_changes(const Target& target, FaultSupport& support) {
 }  // namespace
 
 Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name) {
-  auto set = find_stateful_set(api, name);
-  if (!set.ok()) return set;
-  if (!set->ours)
+  if (Status good = check_name("StatefulSet", name); !good.ok()) return good.error();
+  const auto set = api.get("statefulsets/" + name);
+  if (!set.ok() && set.error().code == ErrorCode::kNotFound)
+    return Error{ErrorCode::kNotFound, fmt::format("namespace {} has no StatefulSet {}. Find it with "
+                                                   "`kubectl get statefulsets -A`, and set --namespace",
+                                                   api.access().name_space, name)};
+  if (!set.ok()) return set.error();
+  if (text_at(*set, "/metadata/labels/app.kubernetes.io~1name") != "ordeal")
     return invalid_argument(
         fmt::format("--statefulset {0} was not created from Ordeal's manifests. To test the system that runs "
                     "in it, use --attach statefulset/{0}",
                     name));
-  if (set->replicas == 0) return set;
+  if (number_at(*set, "/spec/replicas") == 0)
+    return StatefulSet{selector_of_workload(*set), text_at(*set, "/spec/serviceName"),
+                       static_cast<std::uint32_t>(number_at(*set, "/spec/ordinals/start")),
+                       !list_at(*set, "/spec/volumeClaimTemplates").empty()};
   return invalid_argument(
       fmt::format("another run is using StatefulSet {0}. If that run was killed, run `kubectl -n {1} scale "
                   "--replicas=0 statefulset {0}`",
@@ -213,13 +193,12 @@ Result<Target> find_target(Api& api, const std::string& what) {
 
 std::string why_not_readmitted(Api& api, const Target& target) {
   for (const std::string& name : target.pods) {
-    const auto pod = api.ask({"GET", api.path("pods/" + name)});
+    const auto pod = api.get("pods/" + name);
     if (!pod.ok()) continue;
-    const json::value object = read_json(*pod);
-    json::object copy = {{"spec", os::object_at(object, "/spec")}};
+    json::object copy = {{"spec", os::object_at(*pod, "/spec")}};
     copy["spec"].as_object().erase("ephemeralContainers");
     copy["metadata"] =
-        json::object{{"generateName", "ordeal-"}, {"labels", os::object_at(object, "/metadata/labels")}};
+        json::object{{"generateName", "ordeal-"}, {"labels", os::object_at(*pod, "/metadata/labels")}};
     const auto tried = api.ask({"POST", api.path("pods?dryRun=All"), json::serialize(copy)});
     // A quota that is only full has room again when the old pod has gone.
     const std::size_t at = tried.ok() ? std::string::npos : tried.error().message.find("failed quota");
@@ -372,20 +351,17 @@ bool strikes_processes(const Plan& plan) {
 }
 
 bool duplicates_packets(const Plan& plan) {
-  const auto is_packets = [](const std::string& name) {
-    return fault_traits(name).kind == FaultKind::kPackets;
+  const auto forges = [](const std::string& name, bool duplicates) {
+    const FaultKind kind = fault_traits(name).kind;
+    return (kind == FaultKind::kPackets && duplicates) || kind == FaultKind::kRequest ||
+           kind == FaultKind::kDns;
   };
-  const auto forges = [](const std::string& name) {
-    return fault_traits(name).kind == FaultKind::kRequest || fault_traits(name).kind == FaultKind::kDns;
-  };
-  if (plan.random_faults && (std::ranges::any_of(plan.random_faults->kinds, is_packets) ||
-                             std::ranges::any_of(plan.random_faults->kinds, forges)))
+  if (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds,
+                                                [&](const std::string& kind) { return forges(kind, true); }))
     return true;
-  const auto duplicates = [&](const FaultRequest& request) {
-    return (is_packets(request.fault) && request.shape == "duplicate") || forges(request.fault);
-  };
-  return std::ranges::any_of(plan.standing_faults, duplicates) ||
-         std::ranges::any_of(plan.fault_events, duplicates, &FaultEvent::request);
+  return std::ranges::any_of(listed_faults(plan), [&](const ListedFault& listed) {
+    return forges(listed.request.fault, listed.request.shape == "duplicate");
+  });
 }
 
 }  // namespace ordeal::env::k8s

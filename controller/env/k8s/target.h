@@ -18,9 +18,7 @@ struct StatefulSet {
   std::string selector;
   std::string service;
   std::uint32_t first = 0;  ///< ordinal
-  std::uint32_t replicas = 0;
   bool has_claims = false;
-  bool ours = false;  ///< from k8s/
 };
 /// One from k8s/ that no run uses. kNotFound, kInvalidArgument with what to do.
 [[nodiscard]] Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name);

@@ -66,8 +66,7 @@ Status judge_workload(const WorkloadName& workload, const json::value& object, T
 Result<json::value> add_workload(Api& api, WorkloadName workload, Target& target) {
   json::value object;
   if (const std::string_view resource = resource_of_kind(workload.kind); !resource.empty()) {
-    const auto answer =
-        api.ask({"GET", api.path(fmt::format("{}/{}", resource, os::percent_encode(workload.name)))});
+    const auto answer = api.get(fmt::format("{}/{}", resource, os::percent_encode(workload.name)));
     if (!answer.ok() && answer.error().code == ErrorCode::kNotFound)
       return Error{
           ErrorCode::kNotFound,
@@ -76,20 +75,11 @@ Result<json::value> add_workload(Api& api, WorkloadName workload, Target& target
     if (!answer.ok())
       return Error{answer.error().code, fmt::format("cannot read {} {}: {}", workload.kind, workload.name,
                                                     answer.error().message)};
-    object = read_json(*answer);
+    object = *answer;
   }
   if (Status fit = judge_workload(workload, object, target); !fit.ok()) return fit.error();
   target.workloads.push_back(std::move(workload));
   return object;
-}
-
-/// Without matchExpressions it may select more. Pods are then picked by their names or their owners.
-std::string selector_of_workload(const json::value& workload) {
-  std::string selector;
-  for (const auto& label : os::object_at(workload, "/spec/selector/matchLabels"))
-    selector += fmt::format("{}{}={}", selector.empty() ? "" : ",", std::string(label.key()),
-                            text_at(label.value(), ""));
-  return selector;
 }
 
 /// Puts db-2 before db-10.
@@ -100,17 +90,15 @@ std::tuple<std::string, std::size_t, std::string> rank_of_pod(const json::value&
 
 /// In order, without those that have ended or are being deleted.
 Result<std::vector<json::value>> list_live_pods(Api& api, const std::string& selector) {
-  const auto answer = api.ask({"GET", api.path("pods?labelSelector=" + os::percent_encode(selector))});
-  if (!answer.ok()) return answer.error();
-  const json::value list = read_json(*answer);
+  const auto list = api.get("pods?labelSelector=" + os::percent_encode(selector));
+  if (!list.ok()) return list.error();
   std::vector<json::value> pods;
-  for (const json::value& pod : list_at(list, "/items")) {
+  for (const json::value& pod : list_at(*list, "/items")) {
     const std::string phase = text_at(pod, "/status/phase");
     if (phase != "Succeeded" && phase != "Failed" && text_at(pod, "/metadata/deletionTimestamp").empty())
       pods.push_back(pod);
   }
-  std::sort(pods.begin(), pods.end(),
-            [](const json::value& a, const json::value& b) { return rank_of_pod(a) < rank_of_pod(b); });
+  std::ranges::sort(pods, {}, rank_of_pod);
   return pods;
 }
 
@@ -135,8 +123,7 @@ Result<std::vector<std::string>> pods_of_workload(Api& api, const WorkloadName& 
   const auto listed = list_live_pods(api, target.selector);
   if (!listed.ok()) return listed.error();
   for (const json::value& pod : *listed) {
-    const WorkloadName owner = controller_of(pod);
-    if (owner.kind == workload.kind && owner.name == workload.name) pods.push_back(json::serialize(pod));
+    if (controller_of(pod) == workload) pods.push_back(json::serialize(pod));
   }
   if (std::ssize(pods) == replicas) return pods;
   return invalid_argument(
@@ -171,13 +158,10 @@ Result<std::vector<std::string>> pods_of_selector(Api& api, const std::string& s
   for (const json::value& pod : *listed) {
     pods.push_back(json::serialize(pod));
     const WorkloadName owner = controller_of(pod);
-    const auto is_same = [&](const WorkloadName& one) {
-      return one.kind == owner.kind && one.name == owner.name;
-    };
     if (owner.kind.empty()) {
       forbid_replacement(
           target, fmt::format("{} has no controller that would replace it", text_at(pod, "/metadata/name")));
-    } else if (std::ranges::none_of(target.workloads, is_same)) {
+    } else if (std::ranges::count(target.workloads, owner) == 0) {
       const auto added = add_workload(api, owner, target);
       if (!added.ok()) return added.error();
       const auto is_its = [&](const json::value& each) { return controller_of(each) == owner; };
@@ -246,11 +230,12 @@ Replica replica_of_pod(const json::value& pod, const std::vector<Replica>& befor
   return {owner.name, owner.kind == "StatefulSet" ? name : replica_name(owner.name, number)};
 }
 
-Rights rights_for_target(std::string_view what) {
-  Rights rights = rights_to_attach();
-  if (what.starts_with("deployment/") || what.starts_with("pods/"))
-    rights.push_back({"deployments", {"get"}});
-  return rights;
+std::string selector_of_workload(const json::value& workload) {
+  std::string selector;
+  for (const auto& label : os::object_at(workload, "/spec/selector/matchLabels"))
+    selector += fmt::format("{}{}={}", selector.empty() ? "" : ",", std::string(label.key()),
+                            text_at(label.value(), ""));
+  return selector;
 }
 
 Result<std::vector<std::string>> choose_pods(Api& api, const TargetText& text, Target& target) {

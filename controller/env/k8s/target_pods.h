@@ -24,8 +24,8 @@ struct TargetText {
 /// `what`: as for find_target. kInvalidArgument says how to write it.
 [[nodiscard]] Result<TargetText> parse_target(std::string_view what);
 
-/// What attaching to `what` needs.
-[[nodiscard]] Rights rights_for_target(std::string_view what);
+/// Without matchExpressions it may select more. Pods are then picked by their names or their owners.
+[[nodiscard]] std::string selector_of_workload(const boost::json::value& workload);
 
 /// The pods in the API's JSON, n1 first. Sets the target's name, selector and workloads, and what the
 /// workloads say about deleting pods. Errors as of find_target.

@@ -85,11 +85,10 @@ std::optional<std::string> unscale_patch(const json::value& object) {
 
 Result<bool> restore_replicas(Api& api, const WorkloadName& workload, const std::string& controller) {
   if (workload.kind != "Deployment") return false;
-  const auto answer = api.ask({"GET", api.path(resource_of(workload))});
-  if (!answer.ok()) return answer.error();
-  const json::value object = read_json(*answer);
-  const std::optional<std::string> patch = unscale_patch(object);
-  const std::string owner = text_at(scale_note_of(object), "/controller");
+  const auto object = api.get(resource_of(workload));
+  if (!object.ok()) return object.error();
+  const std::optional<std::string> patch = unscale_patch(*object);
+  const std::string owner = text_at(scale_note_of(*object), "/controller");
   // A run on another machine, or in a Job, may be alive. It then finds nothing left to undo.
   if (!patch || (controller.empty() ? docker::life_of(owner) == docker::Life::kAlive : owner != controller))
     return false;
