@@ -224,19 +224,12 @@ Status cover_further_addresses(Cluster& cluster) {
 }
 
 HttpRequest node_health_request(const System& system, const Endpoint& node) {
-  HttpRequest request;
-  request.url = node.api_url() + system.health_path;
-  request.timeout = kHealthTimeout;
-  return request;
+  return {"GET", node.api_url() + system.health_path, "", "", "", kHealthTimeout};
 }
 
 HttpRequest agent_health_request(const Endpoint& node, const std::string& token) {
-  HttpRequest request;
-  request.url = node.agent_url() + "/faults";  // needs the token
-  request.bearer_token = token;
-  request.socket = node.agent_socket;
-  request.timeout = kHealthTimeout;
-  return request;
+  // This route needs the token.
+  return {"GET", node.agent_url() + "/faults", "", token, node.agent_socket, kHealthTimeout};
 }
 
 Status wait_until_healthy(const std::vector<Healthy>& all, Duration limit,

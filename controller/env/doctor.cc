@@ -58,18 +58,14 @@ DoctorCheck check_own_program(const std::string& folder, const std::string& name
                     fmt::format("cmake --build build/dev --target {}", name));
 }
 
-/// Something to try in a network namespace that is thrown away.
+/// A kind of link to try in a network namespace that is thrown away.
 struct Trial {
-  std::string name;
-  std::vector<std::string> command;
-  std::string input;
-  std::string kernel_option;
+  const char* name;
+  const char* ip_command;
+  const char* kernel_option;
 };
-
-std::vector<Trial> trials() {
-  return {{"bridge", {"ip", "-batch", "-"}, "link add ordeal0 type bridge\n", "CONFIG_BRIDGE"},
-          {"veth", {"ip", "-batch", "-"}, "link add a0 type veth peer name b0\n", "CONFIG_VETH"}};
-}
+constexpr std::array kTrials = {Trial{"bridge", "link add ordeal0 type bridge\n", "CONFIG_BRIDGE"},
+                                Trial{"veth", "link add a0 type veth peer name b0\n", "CONFIG_VETH"}};
 
 /// The first line that is not empty, or how it ended.
 std::string gist(const os::CommandOutput& output) {
@@ -80,13 +76,13 @@ std::string gist(const os::CommandOutput& output) {
 
 /// Empty when it worked.
 std::string problem_of(const Trial& trial) {
-  const auto output = os::run_command(trial.command, trial.input);
+  const auto output = os::run_command({"ip", "-batch", "-"}, trial.ip_command);
   if (!output.ok()) return output.error().message;
   return output->exit_code == 0 ? "" : gist(*output);
 }
 
 /// One line per trial, in order; fewer when the namespaces could not be made.
-std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) {
+std::vector<std::string> try_in_scratch_network() {
   auto pipe = os::make_pipe();
   if (!pipe.ok()) return {};
   // One more process, since namespaces cannot be left again.
@@ -94,7 +90,7 @@ std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) 
   if (child < 0) return {};
   if (child == 0) {
     const auto done = run_in_private_namespaces([&] {
-      for (const Trial& trial : list) {
+      for (const Trial& trial : kTrials) {
         const std::string line = problem_of(trial) + "\n";
         if (::write(pipe->write.get(), line.data(), line.size()) < 0) return 1;
       }
@@ -112,16 +108,15 @@ std::vector<std::string> try_in_scratch_network(const std::vector<Trial>& list) 
 }
 
 void add_trials(std::vector<DoctorCheck>& checks) {
-  const std::vector<Trial> list = trials();
-  const std::vector<std::string> problems = try_in_scratch_network(list);
-  for (std::size_t i = 0; i < list.size(); ++i) {
+  const std::vector<std::string> problems = try_in_scratch_network();
+  for (std::size_t i = 0; i < kTrials.size(); ++i) {
     const bool tried = i < problems.size();
     const bool ok = tried && problems[i].empty();
-    checks.push_back(make_check(list[i].name, Need::kRequired, ok,
+    checks.push_back(make_check(kTrials[i].name, Need::kRequired, ok,
                                 ok      ? "works"
                                 : tried ? problems[i]
                                         : "not tried: no private namespaces",
-                                fmt::format("use a kernel with {}", list[i].kernel_option)));
+                                fmt::format("use a kernel with {}", kTrials[i].kernel_option)));
   }
 }
 

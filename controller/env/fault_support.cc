@@ -29,12 +29,6 @@ Error unsupported(std::string why) {
   return {ErrorCode::kUnsupported, std::move(why)};
 }
 
-FaultSupport support_of_old_agents() {
-  FaultSupport support;
-  for (const char* kind : {"partition", "kill", "pause"}) support.kinds[kind].available = true;
-  return support;
-}
-
 FaultSupport::Kind read_kind(const boost::json::value& object) {
   FaultSupport::Kind kind;
   kind.available = os::flag_at(object, "/available");
@@ -233,14 +227,15 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
 }
 
 Result<FaultSupport> parse_fault_support(std::string_view body) {
-  boost::system::error_code error;
-  const boost::json::value root = boost::json::parse({body.data(), body.size()}, error);
-  if (error || !root.is_object() || !root.get_object().contains("capabilities"))
+  const boost::json::value root = os::read_json(body);
+  if (!os::object_at(root, "").contains("capabilities"))
     return invalid_argument("the agent's capabilities do not match docs/internals/agent-api.md");
-  const auto* faults = root.get_object().if_contains("faults");
-  if (faults == nullptr || !faults->is_object()) return support_of_old_agents();
   FaultSupport support;
-  for (const auto& kind : faults->get_object()) {
+  if (!os::part_at(root, "/faults").is_object()) {
+    for (const char* kind : {"partition", "kill", "pause"}) support.kinds[kind].available = true;
+    return support;
+  }
+  for (const auto& kind : os::object_at(root, "/faults")) {
     if (kind.value().is_object()) support.kinds[std::string(kind.key())] = read_kind(kind.value());
   }
   for (const auto& kind : os::object_at(root, "/traced_faults"))

@@ -158,8 +158,7 @@ Async<Nothing> FileCallWatch::tell_agent(NodeId id, Points points) {
 
 Async<Nothing> FileCallWatch::listen(NodeId id) {
   for (;;) {
-    std::vector<HttpRequest> requests;
-    requests.push_back(to_listener(cluster_, id, "POST", "/file-calls/held"));
+    std::vector<HttpRequest> requests(1, to_listener(cluster_, id, "POST", "/file-calls/held"));
     const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
     HeldCalls held = parse_held_calls(answers[0], mask_);
     for (HeldCall& call : held.calls) {

@@ -53,6 +53,16 @@ bool acts_only_on(const FaultSpec& spec, const std::set<NodeId>& nodes) {
 
 }  // namespace
 
+EnvironmentResult Agents::Probed::to_result(MonotonicTime earliest) const {
+  EnvironmentResult result;
+  result.outcome = wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
+  result.reason = fmt::format("{}", fmt::join(wrong, "; "));
+  result.measured = measured;
+  result.earliest = earliest;
+  result.latest = os::monotonic_now();
+  return result;
+}
+
 Agents::Agents(std::vector<Endpoint> endpoints, std::string token, NodeApi nodes, Transport& transport,
                Events events, NodeRuntime* runtime)
     : endpoints_(std::move(endpoints)),
@@ -120,8 +130,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
   const FaultId fault = verb.fault;
   if (is_asked_of_cluster(verb.spec)) {
     faults_.insert_or_assign(fault, Known{verb.spec, {}, Stage::kApplying, {}, {}});
-    EnvironmentResult asked = co_await ask_cluster(fault, std::move(verb.spec));
-    co_return asked;
+    co_return co_await ask_cluster(fault, std::move(verb.spec));
   }
   if (std::string why = is_for_runtime(verb.spec) ? runtime_->why_declined(verb.spec) : ""; !why.empty()) {
     EnvironmentResult declined = failed(Error{ErrorCode::kUnavailable, std::move(why)}, os::monotonic_now());
@@ -139,8 +148,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
   if (const DiskFault* damage = as_damage(verb.spec); damage != nullptr && damage->lasting)
     damaged_.insert(nodes.begin(), nodes.end());
   if (traits_of(verb.spec).kills()) co_await note_incarnations(fault);
-  EnvironmentResult result;
-  result.earliest = os::monotonic_now();
+  const MonotonicTime earliest = os::monotonic_now();
   Status put_status = co_await put(fault, std::move(*bodies));
   if (!put_status.ok()) {
     if (put_status.error().code == ErrorCode::kUnsupported) {
@@ -148,18 +156,14 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
       Status undone = co_await take_back(fault);
       if (undone.ok()) faults_.erase(fault);
     }
-    co_return failed(put_status.error(), result.earliest);
+    co_return failed(put_status.error(), earliest);
   }
-  result.latest = os::monotonic_now();
-  Probed probed = co_await probe_in_force(fault);
-  result.measured = std::move(probed.measured);
-  if (!probed.wrong.empty()) {
-    result.outcome = EnvironmentOutcome::kUnverified;
-    result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
-    co_return result;
-  }
-  result.outcome = EnvironmentOutcome::kVerified;
-  if (const auto it = faults_.find(fault); it != faults_.end()) {
+  const MonotonicTime injected = os::monotonic_now();
+
+  const Probed probed = co_await probe_in_force(fault);
+  EnvironmentResult result = probed.to_result(earliest);
+  result.latest = injected;
+  if (const auto it = faults_.find(fault); probed.wrong.empty() && it != faults_.end()) {
     it->second.stage = Stage::kInForce;
     it->second.active_since = result.latest;
   }
@@ -167,10 +171,7 @@ Async<EnvironmentResult> Agents::apply(ApplyFault verb) {
 }
 
 Async<EnvironmentResult> Agents::remove(FaultId fault) {
-  EnvironmentResult result;
-  result.earliest = os::monotonic_now();
-  result.latest = result.earliest;
-  result.outcome = EnvironmentOutcome::kVerified;
+  const MonotonicTime earliest = os::monotonic_now();
   if (!faults_.contains(fault)) {  // removed before: idempotent
     // The final heal forgets a kill at once, while the runtime may take minutes to start its node.
     std::vector<NodeId> due;
@@ -180,44 +181,24 @@ Async<EnvironmentResult> Agents::remove(FaultId fault) {
         due.push_back(node);
     }
     const Status back = co_await settle_conditions(std::move(due));
-    if (!back.ok()) co_return failed(back.error(), result.earliest);
-    result.latest = os::monotonic_now();
-    co_return result;
+    co_return back.ok() ? Probed().to_result(earliest) : failed(back.error(), earliest);
   }
   Status status = co_await take_back(fault);
-  if (!status.ok()) co_return failed(status.error(), result.earliest);
-  Probed probed = co_await probe_gone(fault);
-  result.latest = os::monotonic_now();
-  result.measured = std::move(probed.measured);
-  if (probed.wrong.empty()) {
-    faults_.erase(fault);
-  } else {
-    result.outcome = EnvironmentOutcome::kUnverified;
-    result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
-  }
-  co_return result;
+  if (!status.ok()) co_return failed(status.error(), earliest);
+  const Probed probed = co_await probe_gone(fault);
+  if (probed.wrong.empty()) faults_.erase(fault);
+  co_return probed.to_result(earliest);
 }
 
 Async<EnvironmentResult> Agents::probe(FaultId fault) {
-  EnvironmentResult result;
-  result.earliest = os::monotonic_now();
-  result.latest = result.earliest;
-  if (!faults_.contains(fault)) {
-    result.outcome = EnvironmentOutcome::kUnverified;
-    result.reason = "this fault was never injected, or has been healed";
-    co_return result;
-  }
-  Probed probed = co_await probe_in_force(fault);
-  result.latest = os::monotonic_now();
-  result.measured = std::move(probed.measured);
-  result.outcome = probed.wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
-  result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
-  co_return result;
+  const MonotonicTime earliest = os::monotonic_now();
+  Probed probed{{"this fault was never injected, or has been healed"}, {}};
+  if (faults_.contains(fault)) probed = co_await probe_in_force(fault);
+  co_return probed.to_result(earliest);
 }
 
 Async<EnvironmentResult> Agents::heal_all() {
-  EnvironmentResult result;
-  result.earliest = os::monotonic_now();
+  const MonotonicTime earliest = os::monotonic_now();
   note_left_down();
   faults_.clear();
   std::vector<NodeId> nodes;  // and clients
@@ -227,28 +208,17 @@ Async<EnvironmentResult> Agents::heal_all() {
     Status settled = co_await settle_conditions(all_nodes());
     if (status.ok()) status = std::move(settled);
   }
-  if (!status.ok()) co_return failed(status.error(), result.earliest);
-  Probed reach;
-  if (has_agents()) reach = co_await probe_reach(std::nullopt, false);
-  result.measured = std::move(reach.measured);
-  std::vector<std::string> wrong = std::move(reach.wrong);
+  if (!status.ok()) co_return failed(status.error(), earliest);
+
+  Probed probed;
+  if (has_agents()) probed = co_await probe_reach(std::nullopt, false);
+  Value reach = std::move(probed.measured);
   const MonotonicTime deadline = os::monotonic_now() + kServingLimit;
-  if (wrong.empty()) {
-    Probed running = co_await probe_left_down(deadline);
-    wrong = std::move(running.wrong);
-  }
-  if (wrong.empty() && members_struck_) {
-    Probed members = co_await settle_members(std::nullopt, deadline);
-    wrong = std::move(members.wrong);
-  }
-  if (wrong.empty()) {
-    Probed serving = co_await probe_serving(deadline);
-    wrong = std::move(serving.wrong);
-  }
-  result.latest = os::monotonic_now();
-  result.outcome = wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kUnverified;
-  result.reason = fmt::format("{}", fmt::join(wrong, "; "));
-  co_return result;
+  if (probed.wrong.empty()) probed = co_await probe_left_down(deadline);
+  if (probed.wrong.empty() && members_struck_) probed = co_await settle_members(std::nullopt, deadline);
+  if (probed.wrong.empty()) probed = co_await probe_serving(deadline);
+  probed.measured = std::move(reach);
+  co_return probed.to_result(earliest);
 }
 
 Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
@@ -261,8 +231,7 @@ Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
     if (was_away(endpoint.node, renewed)) refusals = 0;
     renewed = std::max(renewed, presence.returned);
     if (presence.absent) continue;
-    std::vector<HttpRequest> requests;
-    requests.push_back(to_agent(endpoint.node, "POST", "/lease", lease_body(kLease)));
+    std::vector<HttpRequest> requests = to_agents({endpoint.node}, "POST", "/lease", lease_body(kLease));
     requests.back().timeout = kRenewalTimeout;
     const std::vector<FaultId> faults = in_force_on(endpoint.node);
     const MonotonicTime asked = os::monotonic_now();
@@ -291,9 +260,8 @@ Async<Nothing> Agents::keep_lease(Endpoint endpoint) {
 std::vector<FaultId> Agents::in_force_on(NodeId node) const {
   std::vector<FaultId> found;
   for (const auto& [fault, known] : faults_) {
-    const std::vector<NodeId>& nodes = known.nodes;
     if (known.stage == Stage::kInForce && !is_for_runtime(known.spec) &&
-        std::find(nodes.begin(), nodes.end(), node) != nodes.end())
+        std::ranges::count(known.nodes, node) > 0)
       found.push_back(fault);
   }
   return found;
@@ -329,8 +297,7 @@ Async<Status> Agents::put(FaultId fault, std::map<NodeId, std::string> bodies) {
   std::vector<HttpRequest> requests;
   if (const auto known = faults_.find(fault); known != faults_.end() && is_for_runtime(known->second.spec)) {
     for (const auto& [node, body] : bodies) nodes.push_back(node);
-    Status settled = co_await settle_conditions(std::move(nodes));
-    co_return settled;
+    co_return co_await settle_conditions(std::move(nodes));
   }
   const MonotonicTime asked = os::monotonic_now();
   for (auto& [node, body] : bodies) {
@@ -353,12 +320,8 @@ Async<Status> Agents::take_back(FaultId fault) {
   const auto it = faults_.find(fault);
   if (it == faults_.end()) co_return Status();
   it->second.stage = Stage::kRemoving;
-  if (is_for_runtime(it->second.spec)) {
-    Status settled = co_await settle_conditions(it->second.nodes);
-    co_return settled;
-  }
-  Status erased = co_await erase(fault_path(fault), it->second.nodes);
-  co_return erased;
+  if (is_for_runtime(it->second.spec)) co_return co_await settle_conditions(it->second.nodes);
+  co_return co_await erase(fault_path(fault), it->second.nodes);
 }
 
 Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
@@ -369,9 +332,7 @@ Async<Status> Agents::erase(std::string path, std::vector<NodeId> nodes) {
     return was_away(node, asked);
   };
   std::erase_if(nodes, misses_it);
-  std::vector<HttpRequest> requests;
-  for (const NodeId node : nodes) requests.push_back(to_agent(node, "DELETE", path, ""));
-  std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
+  std::vector<HttpAnswer> answers = co_await ask_agents(to_agents(nodes, "DELETE", path));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const bool done = answers[i].answered && answers[i].status == 200;
     if (!done && !misses_it(nodes[i])) co_return answer_error(answers[i], nodes[i]);
@@ -405,21 +366,26 @@ Async<Nothing> Agents::note_incarnations(FaultId fault) {
 }
 
 HttpRequest Agents::to_agent(NodeId node, std::string method, std::string_view path, std::string body) const {
-  HttpRequest request = to_node(node, std::move(method), path, std::move(body));
-  request.url = endpoint(node).agent_url() + std::string(path);
-  request.socket = endpoint(node).agent_socket;
-  request.bearer_token = token_;
-  request.timeout = kAgentTimeout;
-  return request;
+  const Endpoint& at = endpoint(node);
+  return {std::move(method), at.agent_url().append(path), std::move(body), token_, at.agent_socket,
+          kAgentTimeout};
 }
 
-HttpRequest Agents::to_node(NodeId node, std::string method, std::string_view path, std::string body) const {
-  HttpRequest request;
-  request.method = std::move(method);
-  request.url = endpoint(node).api_url() + std::string(path);
-  request.body = std::move(body);
-  request.timeout = kNodeTimeout;
-  return request;
+std::vector<HttpRequest> Agents::to_agents(const std::vector<NodeId>& nodes, const char* method,
+                                           std::string_view path, const std::string& body) const {
+  std::vector<HttpRequest> requests;
+  requests.reserve(nodes.size());
+  for (const NodeId node : nodes) requests.push_back(to_agent(node, method, path, body));
+  return requests;
+}
+
+std::vector<HttpRequest> Agents::to_nodes(const std::vector<NodeId>& nodes, const char* method,
+                                          std::string_view path, const std::string& body) const {
+  std::vector<HttpRequest> requests;
+  requests.reserve(nodes.size());
+  for (const NodeId node : nodes)
+    requests.push_back({method, endpoint(node).api_url().append(path), body, "", "", kNodeTimeout});
+  return requests;
 }
 
 std::vector<NodeId> Agents::all_nodes() const {

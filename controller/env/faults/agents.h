@@ -90,6 +90,16 @@ class Agents final : public FaultInjector {
     std::vector<std::string> wrong;  ///< empty: as expected
     Value measured;
     bool unsupported = false;  ///< by the nodes' protocol, which did nothing
+
+    /// Both add nothing if there is no problem.
+    void add(std::string problem) {
+      if (!problem.empty()) wrong.push_back(std::move(problem));
+    }
+    void add(const Status& status) {
+      if (!status.ok()) wrong.push_back(status.error().message);
+    }
+    /// Of a request that ends now. It is verified if nothing is wrong.
+    [[nodiscard]] EnvironmentResult to_result(MonotonicTime earliest) const;
   };
 
   Async<Nothing> serve(EnvironmentRequest request);
@@ -209,8 +219,10 @@ class Agents final : public FaultInjector {
   [[nodiscard]] std::vector<NodeId> all_nodes() const;
   [[nodiscard]] HttpRequest to_agent(NodeId node, std::string method, std::string_view path,
                                      std::string body) const;
-  [[nodiscard]] HttpRequest to_node(NodeId node, std::string method, std::string_view path,
-                                    std::string body = {}) const;
+  [[nodiscard]] std::vector<HttpRequest> to_agents(const std::vector<NodeId>& nodes, const char* method,
+                                                   std::string_view path, const std::string& body = "") const;
+  [[nodiscard]] std::vector<HttpRequest> to_nodes(const std::vector<NodeId>& nodes, const char* method,
+                                                  std::string_view path, const std::string& body = "") const;
 
   std::vector<Endpoint> endpoints_;
   std::string token_;

@@ -28,29 +28,26 @@ bool is_unsupported(const Status& answer) {
 }  // namespace
 
 Async<EnvironmentResult> Agents::ask_cluster(FaultId fault, FaultSpec spec) {
-  EnvironmentResult result;
-  result.earliest = os::monotonic_now();
+  const MonotonicTime earliest = os::monotonic_now();
   Async<Probed> asked = match(
       spec, [&](const TransferFault& transfer) { return hand_over(fault, transfer.target); },
       [&](const MembersFault&) {
         members_struck_ = true;
-        return settle_members(fault, result.earliest + kInForceLimit);
+        return settle_members(fault, earliest + kInForceLimit);
       },
       [&](const NotAskedOfCluster auto&) { return probe_cluster(spec); });
   Probed probed = co_await asked;
-  result.latest = os::monotonic_now();
-  result.measured = std::move(probed.measured);
-  result.reason = fmt::format("{}", fmt::join(probed.wrong, "; "));
+  EnvironmentResult result = probed.to_result(earliest);
   if (probed.unsupported) {
     // Nothing was done: nobody will take it away, and no heal could give back what no node can change.
     faults_.erase(fault);
     members_struck_ = false;
     result.outcome = EnvironmentOutcome::kUnsupported;
-    co_return result;
+  } else if (!probed.wrong.empty()) {
+    result.outcome = EnvironmentOutcome::kDeclined;
+  } else if (const auto it = faults_.find(fault); it != faults_.end()) {
+    it->second.stage = Stage::kInForce;
   }
-  result.outcome = probed.wrong.empty() ? EnvironmentOutcome::kVerified : EnvironmentOutcome::kDeclined;
-  const auto it = faults_.find(fault);
-  if (probed.wrong.empty() && it != faults_.end()) it->second.stage = Stage::kInForce;
   co_return result;
 }
 
@@ -65,15 +62,13 @@ Async<Agents::Probed> Agents::hand_over(FaultId fault, NodeId target) {
     if (!faults_.contains(fault)) co_return Probed{{kHealedMeanwhile}, {}};
     probed.measured = leader_to_value(statuses);
     const NodeStatus* leader = find_leader(statuses);
-    std::string problem = leader_problem(statuses, target);
-    if (problem.empty()) co_return probed;  // Also when it led before: then there is nothing to ask for.
-    if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+    probed.add(leader_problem(statuses, target));
+    if (probed.wrong.empty()) co_return probed;  // Also when it led before: then there is nothing to ask for.
     if (!may_have_agreed(asked) && leader != nullptr)
       asked = co_await ask_node(leader->observation.node, "/v1/leadership", leadership_body(target));
-    if (!asked.ok()) probed.wrong.push_back(asked.error().message);
+    probed.add(asked);
     probed.unsupported = is_unsupported(asked);
-    if (probed.unsupported || never(asked)) co_return probed;
-    if (os::monotonic_now() >= deadline) co_return probed;
+    if (probed.unsupported || never(asked) || os::monotonic_now() >= deadline) co_return probed;
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);
   }
 }
@@ -89,13 +84,12 @@ Async<Agents::Probed> Agents::settle_members(std::optional<FaultId> fault, Monot
     if (wanted.voters.empty())
       co_return Probed{{"together with the other active membership faults, it would leave no voter"}, {}};
     probed.measured = leader_to_value(statuses);
-    std::string problem = members_problem(statuses, wanted);
-    if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+    probed.add(members_problem(statuses, wanted));
     if (const NodeStatus* leader = find_leader(statuses)) {
       // A status shows members that are not committed yet, in a joint phase too. But a leader agrees to those
       // that it has already only when they are committed and final: until then it is busy.
       Status asked = co_await ask_node(leader->observation.node, "/v1/members", members_body(wanted));
-      if (!asked.ok()) probed.wrong.push_back(asked.error().message);
+      probed.add(asked);
       probed.unsupported = is_unsupported(asked);
       if (probed.unsupported) co_return probed;
     }
@@ -111,19 +105,16 @@ Async<Agents::Probed> Agents::probe_cluster(FaultSpec spec) {
   const std::vector<NodeStatus> statuses = co_await ask_statuses();
   Probed probed;
   probed.measured = leader_to_value(statuses);
-  std::string problem = match(
+  probed.add(match(
       spec, [&](const TransferFault& transfer) { return leader_problem(statuses, transfer.target); },
       [&](const MembersFault&) { return members_problem(statuses, wanted_members()); },
-      [](const NotAskedOfCluster auto&) { return std::string("it is not asked of the cluster"); });
-  if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+      [](const NotAskedOfCluster auto&) { return std::string("it is not asked of the cluster"); }));
   co_return probed;
 }
 
 Async<std::vector<NodeStatus>> Agents::ask_statuses() {
   const std::vector<NodeId> nodes = all_nodes();
-  std::vector<HttpRequest> requests;
-  for (const NodeId node : nodes) requests.push_back(to_node(node, "GET", "/v1/status"));
-  std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  std::vector<HttpAnswer> answers = co_await fetch(transport_, to_nodes(nodes, "GET", "/v1/status"));
   std::vector<NodeStatus> statuses;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     auto status = parse_node_status(answers[i].body, nodes[i]);
@@ -134,8 +125,7 @@ Async<std::vector<NodeStatus>> Agents::ask_statuses() {
 }
 
 Async<Status> Agents::ask_node(NodeId node, std::string path, std::string body) {
-  std::vector<HttpRequest> requests;
-  requests.push_back(to_node(node, "POST", path, std::move(body)));
+  std::vector<HttpRequest> requests = to_nodes({node}, "POST", path, body);
   std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
   co_return judge_control_answer(answers[0], node);
 }

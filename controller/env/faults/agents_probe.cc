@@ -135,22 +135,17 @@ Async<Agents::Probed> Agents::probe_reach(std::optional<FaultId> in_question, bo
     for (const Endpoint& present : present_endpoints()) nodes.push_back(present.node);
     const std::map<Cut, Families> pairs = ordered_pairs(present_endpoints());
     const std::uint64_t nonce = ++last_nonce_;
-    std::vector<HttpRequest> emits;
-    for (const NodeId node : nodes)
-      emits.push_back(to_agent(node, "POST", "/probe", emit_body(nonce, kDatagrams)));
-    std::vector<HttpAnswer> emitted = co_await fetch(transport_, std::move(emits));
+    std::vector<HttpAnswer> emitted =
+        co_await fetch(transport_, to_agents(nodes, "POST", "/probe", emit_body(nonce, kDatagrams)));
     co_await alarms_.at(os::monotonic_now() + kCollectDelay);
-    std::vector<HttpRequest> collects;
-    for (const NodeId node : nodes) collects.push_back(to_agent(node, "POST", "/probe", collect_body(nonce)));
-    std::vector<HttpAnswer> collected = co_await fetch(transport_, std::move(collects));
+    std::vector<HttpAnswer> collected =
+        co_await fetch(transport_, to_agents(nodes, "POST", "/probe", collect_body(nonce)));
 
     Probed probed;
     ReachMatrix matrix;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
-      if (Status status = judge_emitted(emitted[i], nodes[i], pairs, kDatagrams); !status.ok())
-        probed.wrong.push_back(status.error().message);
-      if (Status status = parse_collected(collected[i], nodes[i], matrix); !status.ok())
-        probed.wrong.push_back(status.error().message);
+      probed.add(judge_emitted(emitted[i], nodes[i], pairs, kDatagrams));
+      probed.add(parse_collected(collected[i], nodes[i], matrix));
     }
     if (probed.wrong.empty()) probed.wrong = differences(matrix, expectation(in_question, expected_in_force));
     probed.measured = to_value(matrix);
@@ -192,12 +187,9 @@ Async<Agents::Probed> Agents::probe_links(FaultId fault, bool expected_in_force)
     const std::uint32_t sample = std::get<PacketFault>(faults_.at(fault).spec).sample;
     Probed probed;
     if (!expected.empty()) {
-      Probed seen = co_await look_at_links(expected, 0, healed);
-      probed = std::move(seen);
-      if (probed.wrong.empty() && expected_in_force && sample > 0) {
-        Value sampled = co_await sample_links(std::move(expected), sample);
-        probed.measured = std::move(sampled);
-      }
+      probed = co_await look_at_links(expected, 0, healed);
+      if (probed.wrong.empty() && expected_in_force && sample > 0)
+        probed.measured = co_await sample_links(std::move(expected), sample);
     } else if (expected_in_force) {
       probed.wrong.emplace_back(
           "its effect cannot be measured, because all of its links are partitioned or lead to a node that is "
@@ -249,15 +241,9 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
   Probed probed;
   LinkMatrix matrix;
   std::size_t i = 0;
-  for (const NodeId node : senders) {
-    if (Status status = judge_emitted(emitted[i++], node, pairs, burst.count); !status.ok())
-      probed.wrong.push_back(status.error().message);
-  }
+  for (const NodeId node : senders) probed.add(judge_emitted(emitted[i++], node, pairs, burst.count));
   i = 0;
-  for (const NodeId node : receivers) {
-    if (Status status = parse_timings(collected[i++], node, matrix); !status.ok())
-      probed.wrong.push_back(status.error().message);
-  }
+  for (const NodeId node : receivers) probed.add(parse_timings(collected[i++], node, matrix));
   std::uint64_t sent = 0;
   std::map<Cut, std::uint64_t> sent_on;
   const bool measured = probed.wrong.empty();
@@ -269,8 +255,7 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
     LinkSeen seen = matrix[link];
     if (gone != faults_.end() && no_longer_delays(std::get<PacketFault>(gone->second.spec), seen, weather))
       seen.late_mean = weather.delay;
-    std::string problem = measured ? difference(link, seen, weather, sent) : "";
-    if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+    if (measured) probed.add(difference(link, seen, weather, sent));
   }
   probed.measured = to_value(matrix, expected, sent);
   // A burst that is large enough to show a share queues behind itself on many links. A small one times them.
@@ -317,9 +302,7 @@ Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
     std::vector<NodeId> nodes = known->second.nodes;
     // Totals must not hold up the heal by waiting for a node that is away.
     if (limit == Duration()) std::erase_if(nodes, [this](NodeId node) { return presence_.at(node).absent; });
-    std::vector<HttpRequest> requests;
-    for (const NodeId node : nodes) requests.push_back(to_agent(node, "GET", "/faults", ""));
-    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, to_agents(nodes, "GET", "/faults"));
     Probed probed;
     Value::Map measured;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -353,10 +336,8 @@ Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
 // --- Processes -------------------------------------------------------------------------------------------
 
 bool Agents::struck_by_another(NodeId node, FaultId but) const {
-  return std::any_of(faults_.begin(), faults_.end(), [&](const auto& entry) {
-    if (entry.first == but) return false;
-    const std::vector<NodeId> down = nodes_down(entry.second.spec);
-    return std::find(down.begin(), down.end(), node) != down.end();
+  return std::ranges::any_of(faults_, [&](const auto& entry) {
+    return entry.first != but && std::ranges::count(nodes_down(entry.second.spec), node) > 0;
   });
 }
 
@@ -394,9 +375,7 @@ Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_fo
     const bool ask_health =
         !expected_in_force && !of_client && node_api_ == NodeApi::kOurs &&
         std::ranges::none_of(nodes, [this](NodeId node) { return is_hidden_from_clients(node); });
-    if (ask_health) {
-      for (const NodeId node : nodes) requests.push_back(to_node(node, "GET", "/healthz"));
-    }
+    if (ask_health) requests = to_nodes(nodes, "GET", "/healthz");
     std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
     const auto still = faults_.find(fault);
     if (still == faults_.end()) co_return Probed{{kHealedMeanwhile}, {}};
@@ -406,7 +385,7 @@ Async<Agents::Probed> Agents::probe_processes(FaultId fault, bool expected_in_fo
       std::string problem = state.ok() ? process_problem(nodes[i], still->second, *state, expected_in_force)
                                        : state.error().message;
       if (problem.empty() && ask_health && state->alive) problem = health_problem(answers[i], nodes[i]);
-      if (!problem.empty()) probed.wrong.push_back(std::move(problem));
+      probed.add(std::move(problem));
       if (state.ok()) {
         measured.emplace(node_name(nodes[i]),
                          Value::Map{{"alive", state->alive},
@@ -425,13 +404,10 @@ Async<Agents::Probed> Agents::probe_serving(MonotonicTime deadline) {
   if (node_api_ == NodeApi::kNone) co_return Probed{};
   const std::vector<NodeId> nodes = all_nodes();
   for (;;) {
-    std::vector<HttpRequest> requests;
-    for (const NodeId node : nodes) requests.push_back(to_node(node, "GET", "/healthz"));
-    std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    std::vector<HttpAnswer> answers = co_await fetch(transport_, to_nodes(nodes, "GET", "/healthz"));
     Probed probed;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
-      std::string problem = health_problem(answers[i], nodes[i]);
-      if (!problem.empty() && !damaged_.contains(nodes[i])) probed.wrong.push_back(std::move(problem));
+      if (!damaged_.contains(nodes[i])) probed.add(health_problem(answers[i], nodes[i]));
     }
     if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);

@@ -86,11 +86,8 @@ Async<Result<Agents::Addresses>> Agents::find_host(Remote host, std::vector<Node
     // Where nodes stay at their addresses, or the Services are known, DNS has nothing to add.
     if (runtime_ == nullptr || !role->second.second.empty()) co_return found;
   }
-  std::vector<HttpRequest> requests;
-  requests.reserve(nodes.size());
-  for (const NodeId node : nodes)
-    requests.push_back(to_agent(node, "POST", "/resolve", fmt::format(R"({{"name":"{}"}})", host.name)));
-  const std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
+  const std::string body = fmt::format(R"({{"name":"{}"}})", host.name);
+  const std::vector<HttpAnswer> answers = co_await ask_agents(to_agents(nodes, "POST", "/resolve", body));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (role == roles_.end() && (!answers[i].answered || answers[i].status != 200))
       co_return answer_error(answers[i], nodes[i]);
@@ -129,10 +126,7 @@ Async<Result<Agents::Addresses>> Agents::find_clients(std::vector<NodeId> nodes)
     if (!each.client) continue;
     for (std::string& address : each.addresses()) found.insert(std::move(address));
   }
-  std::vector<HttpRequest> requests;
-  requests.reserve(nodes.size());
-  for (const NodeId node : nodes) requests.push_back(to_agent(node, "GET", "/caller", ""));
-  const std::vector<HttpAnswer> answers = co_await ask_agents(std::move(requests));
+  const std::vector<HttpAnswer> answers = co_await ask_agents(to_agents(nodes, "GET", "/caller"));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i].answered || answers[i].status != 200) co_return answer_error(answers[i], nodes[i]);
     const boost::json::value root = os::read_json(answers[i].body);

@@ -94,8 +94,7 @@ Async<Nothing> Agents::look_after(NodeId node) {
 
 Async<Status> Agents::tell_agent(NodeId node, std::string method, std::string path, std::string body) {
   if (!has_agents()) co_return Status();
-  std::vector<HttpRequest> requests;
-  requests.push_back(to_agent(node, std::move(method), path, std::move(body)));
+  std::vector<HttpRequest> requests(1, to_agent(node, std::move(method), path, std::move(body)));
   const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
   if (answers[0].answered && answers[0].status == 200) co_return Status();
   co_return answer_error(answers[0], node);
@@ -175,8 +174,7 @@ Async<Result<Endpoint>> Agents::find_again(NodeId node, MonotonicTime deadline, 
       // off already.
       const auto is_there = [&](const Endpoint& one) { return one.host() == found->host(); };
       if (std::none_of(endpoints_.begin(), endpoints_.end(), is_there)) follow_move(*found);
-      std::vector<HttpRequest> requests;
-      requests.push_back(to_agent(node, "GET", "", ""));
+      std::vector<HttpRequest> requests = to_agents({node}, "GET", "");
       requests[0].url = found->agent_url() + "/node";
       requests[0].timeout = kGreetingTimeout;
       const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
@@ -207,8 +205,7 @@ Async<Status> Agents::catch_up(NodeId node, MonotonicTime deadline) {
   }
   Status ready = co_await tell_agent(node, "POST", "/ready", "");
   if (!ready.ok()) co_return ready;
-  Status done = co_await give_faults(node, false, given);
-  co_return done;
+  co_return co_await give_faults(node, false, given);
 }
 
 /// Faults may come and go during each request: done only when a fresh look finds nothing to send.

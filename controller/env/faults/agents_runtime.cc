@@ -79,16 +79,9 @@ Async<Status> Agents::settle(NodeId node) {
     Status back = co_await bring_back(node);
     if (!back.ok() || (wanted.condition == Condition::kRunning && !runtime_->starts_paused())) co_return back;
   }
-  if (wanted.deletes_pod) {
-    Status deleted = co_await runtime_->delete_pod(transport_, node);
-    co_return deleted;
-  }
-  if (wanted.grace > Duration()) {
-    Status ended = co_await runtime_->shut_down(transport_, node, wanted.grace);
-    co_return ended;
-  }
-  Status done = co_await runtime_->bring(transport_, node, wanted.condition);
-  co_return done;
+  if (wanted.deletes_pod) co_return co_await runtime_->delete_pod(transport_, node);
+  if (wanted.grace > Duration()) co_return co_await runtime_->shut_down(transport_, node, wanted.grace);
+  co_return co_await runtime_->bring(transport_, node, wanted.condition);
 }
 
 /// The kernel counts periods only while there is a limit, and the node runs.
@@ -126,10 +119,8 @@ Async<std::vector<Result<ProcessState>>> Agents::look_at_processes(FaultId fault
     }
     co_return states;
   }
-  std::vector<HttpRequest> requests;
-  requests.reserve(nodes.size());
-  for (const NodeId node : nodes) requests.push_back(to_agent(node, "POST", "/probe", process_probe_body()));
-  std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+  const std::vector<HttpAnswer> answers =
+      co_await fetch(transport_, to_agents(nodes, "POST", "/probe", process_probe_body()));
   for (std::size_t i = 0; i < nodes.size(); ++i) states.push_back(parse_process_state(answers[i], nodes[i]));
   co_return states;
 }
@@ -146,11 +137,8 @@ Async<Agents::Probed> Agents::probe_left_down(MonotonicTime deadline) {
   const std::vector<NodeId> nodes(left_down_.begin(), left_down_.end());
   if (nodes.empty()) co_return Probed{};
   for (;;) {
-    std::vector<HttpRequest> requests;
-    requests.reserve(nodes.size());
-    for (const NodeId node : nodes)
-      requests.push_back(to_agent(node, "POST", "/probe", process_probe_body()));
-    const std::vector<HttpAnswer> answers = co_await fetch(transport_, std::move(requests));
+    const std::vector<HttpAnswer> answers =
+        co_await fetch(transport_, to_agents(nodes, "POST", "/probe", process_probe_body()));
     Probed probed;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       const Result<ProcessState> state = parse_process_state(answers[i], nodes[i]);

@@ -9,12 +9,6 @@ namespace {
 
 constexpr const char* kNobodyLeads = "no node reports that it is the leader";
 
-std::vector<std::string> node_names(const std::vector<NodeId>& nodes) {
-  std::vector<std::string> list;
-  for (const NodeId node : nodes) list.push_back(node_name(node));
-  return list;
-}
-
 std::string words(const Membership& members) {
   return fmt::format("voters [{}] and learners [{}]", fmt::join(node_names(members.voters), ","),
                      fmt::join(node_names(members.learners), ","));

@@ -130,15 +130,13 @@ bool no_longer_delays(const PacketFault& healed, const LinkSeen& seen, const Pac
 
 Status parse_timings(const HttpAnswer& answer, NodeId to, LinkMatrix& matrix) {
   if (!answer.answered || answer.status != 200) return answer_error(answer, to);
-  boost::system::error_code error;
-  const json::value root = json::parse({answer.body.data(), answer.body.size()}, error);
-  const json::value* timings =
-      error || !root.is_object() ? nullptr : root.get_object().if_contains("timings");
-  if (timings == nullptr || !timings->is_object())
+  const json::value root = os::read_json(answer.body);
+  const json::object* timings = os::part_at(root, "/timings").if_object();
+  if (timings == nullptr)
     return Error{
         ErrorCode::kInternal,
         fmt::format("{}'s agent did not report the arrival times of the probe datagrams", node_name(to))};
-  for (const auto& peer : timings->get_object()) {
+  for (const auto& peer : *timings) {
     const NodeId from = parse_node_name({peer.key().data(), peer.key().size()});
     if (from == kNoNode || !peer.value().is_object()) continue;
     LinkSeen& seen = matrix[Cut{from, to}] = {};

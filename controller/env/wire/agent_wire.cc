@@ -1,5 +1,6 @@
 #include "controller/env/wire/agent_wire.h"
 
+#include "controller/env/wire/node_wire.h"
 #include "os/json.h"
 
 #include <fmt/format.h>
@@ -13,10 +14,8 @@ namespace {
 
 namespace json = boost::json;
 
-json::array names_of(const std::vector<NodeId>& nodes) {
-  json::array names;
-  for (const NodeId node : nodes) names.emplace_back(node_name(node));
-  return names;
+json::value names_of(const std::vector<NodeId>& nodes) {
+  return json::value_from(node_names(nodes));
 }
 
 /// Of every fault in a list, whatever its kind.
@@ -122,23 +121,24 @@ struct BodiesOf {
   }
   Result<Bodies> operator()(const KillFault& fault) const {
     // An agent refuses this kind, so a deletion that reaches one cannot pass as a kill.
-    if (fault.deletes_pod) return same_for(fault.nodes, "delete-pod");
+    if (fault.deletes_pod) return for_nodes(fault.nodes, {{"kind", "delete-pod"}});
     if (fault.clean)
-      return same_for(fault.nodes,
-                      json::object{{"kind", "kill"}, {"clean", true}, {"grace_ms", fault.grace().ms()}});
-    return same_for(fault.nodes, "kill");
+      return for_nodes(fault.nodes, {{"kind", "kill"}, {"clean", true}, {"grace_ms", fault.grace().ms()}});
+    return for_nodes(fault.nodes, {{"kind", "kill"}});
   }
-  Result<Bodies> operator()(const PauseFault& fault) const { return same_for(fault.nodes, "pause"); }
+  Result<Bodies> operator()(const PauseFault& fault) const {
+    return for_nodes(fault.nodes, {{"kind", "pause"}});
+  }
   Result<Bodies> operator()(const PowerFault& fault) const {
-    if (fault.shape == PowerShape::kPlain) return same_for(fault.nodes, "power");
-    return seeded_for(fault.nodes, {{"kind", "power"}, {"shape", to_text(fault.shape)}}, fault.seed);
+    if (fault.shape == PowerShape::kPlain) return for_nodes(fault.nodes, {{"kind", "power"}});
+    return for_nodes(fault.nodes, {{"kind", "power"}, {"shape", to_text(fault.shape)}}, fault.seed);
   }
   Result<Bodies> operator()(const ClockFault& fault) const {
     json::object body{{"kind", "clock"}};
     put_figure(body, "wall_jump_us", fault.wall_jump.us());
     put_figure(body, "rate_ppm", fault.rate_ppm);
     put_figure(body, "strobe_us", fault.strobe.us());
-    return same_for(fault.nodes, std::move(body));
+    return for_nodes(fault.nodes, std::move(body));
   }
   Result<Bodies> operator()(const PacketFault& fault) const {
     std::map<NodeId, std::vector<NodeId>> sources;
@@ -154,7 +154,7 @@ struct BodiesOf {
   Result<Bodies> operator()(const DiskFault& fault) const {
     if (fault.lies) return no_mechanism("disk, shape lie");
     if (fault.unreadable) return no_mechanism("disk, shape unreadable");
-    if (fault.damages_files()) return same_for(fault.nodes, damage_body(fault));
+    if (fault.damages_files()) return for_nodes(fault.nodes, damage_body(fault));
     json::object body{{"kind", "disk"}};
     put_figure(body, "sync_delay_us", fault.delay.us());
     if (fault.full) body["full"] = true;
@@ -165,20 +165,20 @@ struct BodiesOf {
     if (!fault.files.empty()) body["files"] = json::array(fault.files.begin(), fault.files.end());
     put_figure(body, "share_ppm", ppm_of(fault.share));
     put_figure(body, "calls_max", static_cast<std::int64_t>(fault.calls_max));
-    return seeded_for(fault.nodes, std::move(body), fault.seed);
+    return for_nodes(fault.nodes, std::move(body), fault.seed);
   }
   Result<Bodies> operator()(const CpuFault& fault) const {
-    return same_for(fault.nodes, share_body("cpu", fault.share));
+    return for_nodes(fault.nodes, share_body("cpu", fault.share));
   }
   Result<Bodies> operator()(const MemoryFault& fault) const {
-    return same_for(fault.nodes, json::object{{"kind", "memory"}, {"headroom_bytes", fault.headroom_bytes}});
+    return for_nodes(fault.nodes, {{"kind", "memory"}, {"headroom_bytes", fault.headroom_bytes}});
   }
   Result<Bodies> operator()(const RequestFault& fault) const {
-    return same_for(fault.nodes, share_body("requests", fault.share));
+    return for_nodes(fault.nodes, share_body("requests", fault.share));
   }
   Result<Bodies> operator()(const RemoteFault& fault) const {
     if (fault.messages && fault.messages->of_lookups)
-      return seeded_for(fault.nodes, messages_body(*fault.messages), fault.messages->seed);
+      return for_nodes(fault.nodes, messages_body(*fault.messages), fault.messages->seed);
     return no_mechanism("dependency, without addresses");
   }
   Result<Bodies> operator()(const CommandFault& fault) const { return no_mechanism(fault.name); }
@@ -188,19 +188,9 @@ struct BodiesOf {
   Result<Bodies> operator()(const TransferFault&) const { return no_mechanism("transfer"); }
   Result<Bodies> operator()(const MembersFault&) const { return no_mechanism("members"); }
 
-  Result<Bodies> same_for(const std::vector<NodeId>& nodes, std::string_view kind) const {
-    Bodies bodies;
-    for (const NodeId node : nodes) bodies[node] = process_fault_body(kind, lease);
-    return bodies;
-  }
-  Result<Bodies> same_for(const std::vector<NodeId>& nodes, json::object body) const {
-    body["ttl_ms"] = lease.ms();
-    Bodies bodies;
-    for (const NodeId node : nodes) bodies[node] = json::serialize(body);
-    return bodies;
-  }
   /// Each node gets a seed of its own, unless there is none.
-  Result<Bodies> seeded_for(const std::vector<NodeId>& nodes, json::object body, std::uint32_t seed) const {
+  [[nodiscard]] Bodies for_nodes(const std::vector<NodeId>& nodes, json::object body,
+                                 std::uint32_t seed = 0) const {
     body["ttl_ms"] = lease.ms();
     Bodies bodies;
     for (const NodeId node : nodes) {
@@ -270,9 +260,7 @@ std::map<NodeId, std::string> remote_bodies(const RemoteFault& fault, const std:
                                        : json::object{{"kind", "dependency"}, {"reject", fault.reject}};
   body["addresses"] = json::array(addresses.begin(), addresses.end());
   body["clients"] = clients;
-  return BodiesOf{lease}
-      .seeded_for(fault.nodes, std::move(body), fault.messages ? fault.messages->seed : 0)
-      .value();
+  return BodiesOf{lease}.for_nodes(fault.nodes, std::move(body), fault.messages ? fault.messages->seed : 0);
 }
 
 Error answer_error(const HttpAnswer& answer, NodeId node) {

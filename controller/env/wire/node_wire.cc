@@ -31,12 +31,6 @@ void read_merged_state(const json::value& root, NodeObservation& observation) {
     observation.updates.push_back(os::count_at(count, ""));
 }
 
-json::array json_names(const std::vector<NodeId>& nodes) {
-  json::array list;
-  for (const NodeId node : nodes) list.emplace_back(node_name(node));
-  return list;
-}
-
 void read_peers(const json::value& root, NodeStatus& status) {
   const json::array* peers = os::part_at(root, "/peers").if_array();
   if (peers == nullptr) return;
@@ -102,13 +96,19 @@ std::vector<NodeEvent> events_between(const NodeStatus& before, const NodeStatus
   return events;
 }
 
+std::vector<std::string> node_names(const std::vector<NodeId>& nodes) {
+  std::vector<std::string> names;
+  std::ranges::transform(nodes, std::back_inserter(names), node_name);
+  return names;
+}
+
 std::string leadership_body(NodeId target) {
   return json::serialize(json::object{{"target", node_name(target)}});
 }
 
 std::string members_body(const Membership& members) {
-  return json::serialize(
-      json::object{{"voters", json_names(members.voters)}, {"learners", json_names(members.learners)}});
+  return json::serialize(json::object{{"voters", json::value_from(node_names(members.voters))},
+                                      {"learners", json::value_from(node_names(members.learners))}});
 }
 
 Status judge_control_answer(const HttpAnswer& answer, NodeId node) {

@@ -31,6 +31,7 @@ struct NodeStatus {
 /// What happened to the node from one status to the next, as far as faults may wait for it.
 [[nodiscard]] std::vector<NodeEvent> events_between(const NodeStatus& before, const NodeStatus& now);
 
+[[nodiscard]] std::vector<std::string> node_names(const std::vector<NodeId>& nodes);
 /// Of `POST /v1/leadership`.
 [[nodiscard]] std::string leadership_body(NodeId target);
 /// Of `POST /v1/members`.
