@@ -14,6 +14,7 @@
 #include "controller/ticks/explain.h"
 #include "controller/ticks/shrink.h"
 #include "controller/ticks/variation.h"
+#include "controller/verdict/rules.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
@@ -51,6 +52,15 @@ Result<ticks::Schedule> schedule_of(const SimCommandOptions& options, const tick
   }
   if (const Status checked = ticks::check_setup(setup); !checked.ok()) return checked.error();
   return schedule;
+}
+
+/// The fault-free period of a built-in workload shows that the nodes serve. That of one's own may not.
+Result<ticks::Run> judged_seed(ticks::Simulator& simulator, std::uint64_t seed,
+                               const std::function<bool()>& is_interrupted) {
+  Result<ticks::Run> run = ticks::search_seed(simulator, seed, is_interrupted);
+  if (run.ok() && run->result.outcome == sim::Outcome::kGood && simulator.setup().has_own_workload())
+    verdict::judge_own_seed(run->ran_out, run->has_served_load(), run->result.summary.vacuous);
+  return run;
 }
 
 /// Replays the schedule with the nodes' states, prints what happened, and stores it.
@@ -136,7 +146,7 @@ int run_one_schedule(const SimCommandOptions& options) {
   ticks::Simulator simulator(options.program->program, schedule.setup);
   const std::uint64_t seed = schedule.seed.value_or(1);
   Result<ticks::Run> run = schedule.steps ? simulator.run_checked(seed, schedule.steps)
-                                          : ticks::search_seed(simulator, seed, campaign::interrupted);
+                                          : judged_seed(simulator, seed, campaign::interrupted);
   if (!run.ok()) return sim_failed(run.error());
   sim::SimResult& result = run->result;
   if (run->skipped > 0) {
@@ -189,7 +199,7 @@ campaign::SeedRunner make_seed_runner(const SimCommandOptions& options) {
   const auto simulator =
       std::make_shared<ticks::Simulator>(options.program->program, options.program->schedule.setup);
   return [simulator](std::uint64_t seed) -> Result<sim::SimResult> {
-    Result<ticks::Run> run = ticks::search_seed(*simulator, seed, campaign::interrupted);
+    Result<ticks::Run> run = judged_seed(*simulator, seed, campaign::interrupted);
     if (!run.ok()) return run.error();
     return std::move(run->result);
   };
@@ -197,7 +207,7 @@ campaign::SeedRunner make_seed_runner(const SimCommandOptions& options) {
 
 int follow_up_program_failure(const SimCommandOptions& options, std::uint64_t seed, SimEnding& ending) {
   ticks::Simulator simulator(options.program->program, options.program->schedule.setup);
-  const Result<ticks::Run> run = ticks::search_seed(simulator, seed, [] { return false; });
+  const Result<ticks::Run> run = judged_seed(simulator, seed, [] { return false; });
   if (!run.ok()) return sim_failed(run.error());
   if (run->result.bad()) return follow_up_run(options, simulator, *run, ending);
   fmt::print(

@@ -4,4 +4,4 @@ ordeal_library(ticks
   SOURCES clients.cc debugger.cc director.cc explain.cc fault_free.cc message_rules.cc node.cc program_checks.cc
           program_file.cc schedule.cc search.cc shrink.cc timed_run.cc variation.cc work_clock.cc world.cc
   DEPS ordeal::env_pipes ordeal::player ordeal::serve ordeal::sim ordeal::systems ordeal::yaml
-  PRIVATE_DEPS ordeal::checker_driver ordeal::formats ordeal::verdict ordeal::workloads Threads::Threads)
+  PRIVATE_DEPS ordeal::checker_driver ordeal::formats ordeal::workloads Threads::Threads)

@@ -1,7 +1,6 @@
 #include "controller/ticks/variation.h"
 
 #include "controller/ticks/director.h"
-#include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
 
@@ -135,20 +134,6 @@ class Explorer {
   std::map<std::tuple<std::string, Variation::Change, std::uint32_t>, Candidate> candidates_;
 };
 
-/// The fault-free period of a built-in workload shows that the nodes serve. One's own may not.
-void judge_own_load(Simulator& simulator, Run& run) {
-  const auto own = simulator.cluster().operations(simulator.setup(), run.result.seed);
-  if (!own || run.result.outcome != sim::Outcome::kGood) return;
-  std::vector<VacuousReason>& vacuous = run.result.summary.vacuous;
-  verdict::judge_own_workload(own->ran_out, "", vacuous);
-  const auto load = std::ranges::count(run.schedule.steps.value(), Verb::kInvoke, &Step::verb);
-  const auto is_ok = [&](const Clients::Operation& operation) {
-    return operation.complete && run.result.history[*operation.complete].type == OpType::kOk;
-  };
-  if (std::none_of(run.operations.begin(), run.operations.begin() + load, is_ok))
-    vacuous.emplace_back(VacuousReason::kNeverOk, "no operation of the load succeeded");
-}
-
 }  // namespace
 
 Result<Varied> vary_runs(Simulator& simulator, std::uint64_t seed,
@@ -172,9 +157,7 @@ Unchecked no_varied_seed() {
 Result<Run> search_seed(Simulator& simulator, std::uint64_t seed,
                         const std::function<bool()>& is_interrupted) {
   Result<Run> run = simulator.run_checked(seed);
-  if (!run.ok()) return run;
-  judge_own_load(simulator, *run);
-  if (run->result.outcome != sim::Outcome::kGood || !is_varied_seed(seed)) return run;
+  if (!run.ok() || run->result.outcome != sim::Outcome::kGood || !is_varied_seed(seed)) return run;
   Result<Varied> varied = vary_runs(
       simulator, seed, [&](std::uint64_t steps) { return steps >= kVariedStepsPerSeed || is_interrupted(); });
   if (!varied.ok()) return varied.error();

@@ -44,6 +44,13 @@ bool can_check_early(const Setup& setup) {
   return !setup.has_own_workload() && !has_maelstrom_final_reads(setup.workload) && setup.workload != "echo";
 }
 
+bool Run::has_served_load() const {
+  const auto load = std::ranges::count(schedule.steps.value(), Verb::kInvoke, &Step::verb);
+  return std::any_of(operations.begin(), operations.begin() + load, [&](const Clients::Operation& operation) {
+    return operation.complete && result.history[*operation.complete].type == OpType::kOk;
+  });
+}
+
 Cluster::Cluster(const Program& program, const Setup& setup) {
   for (const std::string& name : setup.node_names()) nodes.emplace_back(name, program, &tape);
 }
@@ -286,6 +293,7 @@ Result<Run> World::finish() && {
   if (violation_ && violation_->kind == kEventLimit) give_up(violation_->text);
   result.history = std::move(clients_.history);
   run_.operations = std::move(clients_.operations);
+  run_.ran_out = clients_.has_run_out();
   result.events = run_.turns.size() - 1;
   result.length = now_;
   result.liveness_checked = run_.has_healed;

@@ -62,6 +62,10 @@ struct Run {
   std::size_t skipped = 0;  ///< steps of the given schedule that could not happen
   bool has_healed = false;  ///< the fault-free period began
   sim::SimResult result;
+  bool ran_out = false;  ///< the user's workload had no operation left
+
+  /// Whether an operation of the schedule's steps succeeded.
+  [[nodiscard]] bool has_served_load() const;
 };
 
 /// The processes, which many worlds use one after the other.

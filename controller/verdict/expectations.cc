@@ -115,6 +115,11 @@ void judge_own_workload(bool ran_out, const std::string& unserved_final,
     vacuous.emplace_back(VacuousReason::kFinalReadsUnanswered, "no node served the final " + unserved_final);
 }
 
+void judge_own_seed(bool ran_out, bool has_served_load, std::vector<VacuousReason>& vacuous) {
+  judge_own_workload(ran_out, "", vacuous);
+  if (!has_served_load) vacuous.emplace_back(VacuousReason::kNeverOk, "no operation of the load succeeded");
+}
+
 void judge_maelstrom_load(const Plan& plan, const MaelstromEvidence& evidence,
                           std::vector<VacuousReason>& vacuous) {
   if (evidence.broke_off) return vacuous.clear();

@@ -14,6 +14,8 @@ using RunVerdict = report::RunVerdict;
 void judge_expectations(const Plan& plan, RunSummary& summary);
 /// For a node's own workload. `unserved_final` names a final operation that never succeeded, or is empty.
 void judge_own_workload(bool ran_out, const std::string& unserved_final, std::vector<VacuousReason>& vacuous);
+/// The same for one seed of a search, whose load is too short for the plan's expectations.
+void judge_own_seed(bool ran_out, bool has_served_load, std::vector<VacuousReason>& vacuous);
 void judge_maelstrom_load(const Plan& plan, const MaelstromEvidence& evidence,
                           std::vector<VacuousReason>& vacuous);
 
