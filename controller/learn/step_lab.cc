@@ -188,7 +188,8 @@ Result<StepResult> run_step(const SearchStep& step, const StepContext& context) 
   if (const std::optional<ticks::Run>& failure = varied->failure)
     return explain_search(simulator, *failure, context.keep);
   return passed(fmt::format("{} schedules with {} steps are valid.",
-                            seed - context.work.sweep_seed + varied->runs, steps + varied->steps));
+                            seed - context.work.sweep_seed + varied->runs - varied->undecided,
+                            steps + varied->steps));
 }
 
 }  // namespace ordeal::learn

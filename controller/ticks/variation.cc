@@ -82,12 +82,19 @@ class Explorer {
       const Candidate next = choose(varied.runs++);
       World world(simulator_.cluster(), simulator_.setup(), seed_, /*debug=*/false);
       direct_run(world, next.seed, next.variation);
-      if (!can_check_early(simulator_.setup())) run_fault_free_period(world);
+      const bool heals = !can_check_early(simulator_.setup());
+      if (heals) run_fault_free_period(world);
       Result<Run> run = std::move(world).finish();
       if (!run.ok()) return run.error();
       varied.steps += run->turns.size() + simulator_.setup().nodes;
       if (next.variation.turn == 0) record(*run, next.seed);
-      if (run->result.outcome != sim::Outcome::kGood) varied.failure = *std::move(run);
+      if (run->result.outcome == sim::Outcome::kGood) continue;
+      // A check of final reads has nothing to decide if so short a run has written nothing.
+      if (heals && !run->result.bad() && run->result.kind != kEventLimit) {
+        ++varied.undecided;
+      } else {
+        varied.failure = *std::move(run);
+      }
     }
     return varied;
   }
@@ -163,6 +170,11 @@ Result<Run> search_seed(Simulator& simulator, std::uint64_t seed,
   if (!varied.ok()) return varied.error();
   if (std::optional<Run>& failure = varied->failure) return *std::move(failure);
   run->result.events += varied->steps;
+  if (varied->undecided > 0)
+    run->result.summary.unchecked.push_back(
+        {"short-runs",
+         fmt::format("{} of the systematic search's {} short runs, which a check could not decide",
+                     varied->undecided, varied->runs)});
   return run;
 }
 

@@ -13,7 +13,8 @@ namespace ordeal::ticks {
 struct Varied {
   std::uint64_t runs = 0;
   std::uint64_t steps = 0;
-  std::optional<Run> failure;  ///< the first run that is not valid
+  std::uint64_t undecided = 0;  ///< runs that ended with a fault-free period, and that a check called unknown
+  std::optional<Run> failure;   ///< the first other run that is not valid
 };
 
 /// `stop` gets the steps that all runs have taken so far. A run has a fault-free period only if its checks

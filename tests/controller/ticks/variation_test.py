@@ -84,6 +84,10 @@ class Long(NodeTest):
         out = self.sim("--workload unique-ids --nemesis partition,loss --seed 50 --no-store", 0)
         self.assertGreater(int(re.search(r"(\d+) steps in", out)[1]), 25_000)
 
+    def test_a_short_run_without_a_write_leaves_the_search_valid_and_is_reported(self):
+        self.solve(11)
+        self.assertIn("could not decide", self.sim("--plan search.yaml --seed 100 --no-store", 0))
+
     def test_a_seed_does_not_depend_on_the_seeds_before_it(self):
         self.solve(17)
         for seeds in "50..50", "45..50":
