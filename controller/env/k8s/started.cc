@@ -160,7 +160,7 @@ class StartedCluster final : public SupervisedPods {
     return orders;
   }
 
-  /// Until a kubelet has reported on each pod.
+  /// Until each pod has a machine.
   Status await_pods() {
     // A StatefulSet that was there before may have events from earlier runs.
     ObstacleWatch obstacles(api_, borrowed_ ? "" : name_,
@@ -169,7 +169,7 @@ class StartedCluster final : public SupervisedPods {
       if (Status clear = obstacles.look(*watch_); !clear.ok()) return clear;
       for (const Member& member : members_) {
         const Pod pod = pod_of(member);
-        if (!pod.containers.contains(kAgentContainer)) return not_yet(pod.hindrance(kAgentContainer));
+        if (pod.machine.empty()) return not_yet(pod.hindrance(kAgentContainer));
       }
       return {};
     });
