@@ -184,7 +184,9 @@ class LongShop:
         self.set_mode("safe")
         said = self.ordeal(0, *self.run_arguments(FAULTS_IN_WRITES), "--verbose")
         self.assertRegex(said, r"injected: kill db-1 at sync \S*pg_wal/#")
-        self.assertRegex(said, r"power torn db-1: emulated .*pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
+        self.assertRegex(said, r"power torn db-1: emulated the loss")
+        # The summary names only the first files that lost something.
+        self.assertRegex(self.stored("history.jsonl"), r"pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
         self.assertRegex(said, r"power strict db-1: emulated the loss")
         self.assertIn("faults: 3 requested, 3 took effect", said)
 
