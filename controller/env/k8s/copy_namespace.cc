@@ -3,6 +3,7 @@
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/json.h"
 #include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/pods.h"
 #include "os/clocks.h"
 #include "os/percent.h"
 
