@@ -31,13 +31,15 @@ every_fault_started() {
     {kill,pause,shutdown,power,cpu}', target: n3' 'clock, shape: '{jump-forward,fast}', target: n1' 'disk, shape: '{slow,flip-bit}', target: n2'
     'gray, shape: '{slow-peers,one-way-loss,large-packets}', target: n1' 'members, shape: demote, target: n3' 'transfer, target: n2')
   plan_of_each "${faults[@]}"
-  # So light a load may stay within its share of a processor, and send no large packet.
+  # So light a load may stay within its share of a processor, and send no large packet. All other faults must take effect.
   sed -i "s/^expect: {/&faults: $((${#faults[@]} - 2)), /" plan.yaml
   begin --env k8s --plan plan.yaml
   awaits 'load begins'
   on_several_machines
   ends 0
-  all_verified ${#faults[@]}
+  local all=${#faults[@]} idle
+  idle=$(tr ';' '\n' < said | grep -cE '^(not checked:)? the fault (cpu|gray large-packets) ' || true)
+  says "faults: $all requested, $((all - idle)) took effect, ($idle changed nothing, )?$all healed; final heal verified"
   measured_delay_is 50
 }
 
