@@ -160,14 +160,14 @@ class MarkCounts final : public CommandWatch {
     rest_until_ = now + std::max(kCountRest, stage_ == Stage::kFinal ? taken * 3 : Duration());
     if (reply.completion.type != OpType::kOk || answer.find("places") == nullptr)
       return take_failure(reply, now, output);
-    wait_->counted = reply.request.sent;
+    const MonotonicTime previous = std::exchange(wait_->counted, reply.request.sent);
     ++wait_->counts;
     append(kMarkCount,
            {{"began", at(reply.request.sent).ns()},
             {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
             {"places", *answer.find("places")}},
            now, output);
-    if (stage_ == Stage::kBaseline) return learn(answer, now, output);
+    if (stage_ == Stage::kBaseline) return learn(answer, previous, now, output);
     if (stage_ == Stage::kFinal) return conclude(now, output);
     fastest_count_ = std::min(fastest_count_.value_or(taken), taken);
     counting_time_ = counting_time_ + taken;
@@ -190,8 +190,10 @@ class MarkCounts final : public CommandWatch {
     return wait_->counted >= wait_->progressed + plan_.expect_recovery;
   }
 
-  void learn(const Value& answer, MonotonicTime now, RunOutput& output) {
-    if (std::exchange(last_places_, *answer.find("places")) != last_places_) wait_->progressed = now;
+  /// `previous`: when the count before this one began.
+  void learn(const Value& answer, MonotonicTime previous, MonotonicTime now, RunOutput& output) {
+    const bool has_changed = std::exchange(last_places_, *answer.find("places")) != last_places_;
+    if (has_changed) wait_->progressed = now;
     const Footprints::Counts stated = counts_in(answer.find("stated"));
     Footprints::Counts right = footprints_.common();
     const auto agrees = [](const Footprints::Counts& wanted, const Footprints::Counts& seen) {
@@ -203,7 +205,8 @@ class MarkCounts final : public CommandWatch {
         is_plain ? kBaselineStill : std::max(kBaselineStill * 3, plan_.expect_recovery / 2);
     const bool is_still = wait_->counted >= wait_->progressed + still;
     if (!is_still && (stated.empty() || !agrees(stated, right))) {
-      if (now < wait_->began + still + plan_.expect_recovery * 3) return;
+      // A slow count uses up the time too, so only a change that surely came late shows restless marks.
+      if (!has_changed || previous < wait_->began + still + plan_.expect_recovery * 3) return;
       return give_up("no-footprint",
                      "the marks of the first writes never stood still. List the tables that keep "
                      "changing under `ignore`, or state `footprint` in system.yaml");

@@ -138,6 +138,15 @@ class Long(Commands):
         self.run_toy(2, {"setup": f"echo >> {self.top}/setups", "write": WRITE, "read": read},
                      "but each had 2 in the end")
 
+    def test_a_slow_count_is_not_taken_for_restless_marks(self):
+        # Two slow reads of the first eight marks outlast the 14 s in which those must come to rest.
+        read = (f"{READ} > page; cat page; test $(wc -l < page) -ge 8 || exit 0; "
+                "echo >> reads; test $(wc -l < reads) -gt 2 || sleep 8")
+        self.run_toy(0, {"write": WRITE, "read": read}, "each write leaves 1")
+
+    def test_restless_marks_are_vacuous(self):
+        self.run_toy(2, {"write": WRITE, "read": f"{READ} >> all; cat all"}, "never stood still")
+
     def test_a_test_that_does_not_use_the_system_is_vacuous(self):
         self.run_toy(2, {"test": "true"}, "while every entry node was dead", events=LONG_KILL)
 
