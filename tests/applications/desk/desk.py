@@ -84,29 +84,34 @@ def make_tables():
             sql("""insert into "re'ceipts" (ticket) select id from tickets""")
 
 
-def work():
-    with transaction() as sql:
-        jobs = sql("select id, ticket from jobs order by id limit 1")
+def work(held):
+    """Finishes the held job, and returns the next one.
+
+    Both are one transaction, so a worker with a backlog holds a job at whatever moment it is killed.
+    """
     lossy = os.environ.get("MODE") == "lossy"
-    if jobs and lossy:
-        with transaction() as sql:
-            sql("delete from jobs where id = %s", jobs[0][0])
     time.sleep(float(os.environ.get("WORK_SECONDS", 0.15)))
-    for job, ticket in jobs:
-        with transaction() as sql:
-            if sql("delete from jobs where id = %s returning id", job) or lossy:
+    with transaction() as sql:
+        for job, ticket in held:
+            if lossy or sql("delete from jobs where id = %s returning id", job):
                 sql("""insert into "re'ceipts" (ticket) values (%s)""", ticket)
+        jobs = sql("select id, ticket from jobs order by id limit 1")
+        if jobs and lossy:
+            sql("delete from jobs where id = %s", jobs[0][0])
+    return jobs
 
 
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
 if sys.argv[1] == "web":
     socketserver.ThreadingTCPServer.allow_reuse_address = True
     socketserver.ThreadingTCPServer(("", 8080), Handler).serve_forever()
-step = make_tables
+has_tables, held = False, []
 while True:
     try:
-        step()
-        step = work
+        if not has_tables:
+            make_tables()
+            has_tables = True
+        held = work(held)
     except ERRORS as error:
         print("error:", str(error).strip(), flush=True)
         time.sleep(0.3)
