@@ -186,7 +186,8 @@ class LongShop:
         self.assertRegex(said, r"injected: kill db-1 at sync \S*pg_wal/#")
         self.assertRegex(said, r"power torn db-1: emulated the loss")
         # The summary names only the first files that lost something.
-        self.assertRegex(self.stored("history.jsonl"), r"pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
+        torn = [line for line in self.stored("history.jsonl").splitlines() if '"torn"' in line]
+        self.assertRegex("\n".join(torn), r"pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
         self.assertRegex(said, r"power strict db-1: emulated the loss")
         self.assertIn("faults: 3 requested, 3 took effect", said)
 
