@@ -254,26 +254,33 @@ class ChangeJudge {
     });
     std::vector<LoadRequest> lost;
     std::size_t as_usual = 0;
-    bool was_stalled = false;
+    std::size_t in_stall = 0;
     for (const LoadRequest& request : requests_) {
       if (!request.error || !is_judged(request)) continue;
       const std::string shape = shape_of_error(*request.error);
       if (calm_.explains(shape, during) || recent.explains(shape, during)) {
         ++as_usual;
       } else if (stalls_.disturb(request.sent - kStallReach, request.ended)) {
-        was_stalled = true;
+        ++in_stall;
       } else {
         lost.push_back(request);
       }
     }
-    if (!lost.empty()) return accuse(change, what, lost, during.requests);
-    if (was_stalled) return excuse(change, "requests failed during " + what);
-    if (during.requests > 0 && as_usual == 0) return void(++lossless_);
-    decision_.unchecked.push_back(
-        {"change-requests", during.requests == 0
-                                ? "the requests during " + what + ", because all met another fault"
-                                : fmt::format("{} that failed during {}, because some also do without it",
-                                              plural(as_usual, "request"), what)});
+    const auto leave_out = [&](std::size_t count, std::string_view why) {
+      if (count == 0) return;
+      decision_.unchecked.push_back({"change-requests", fmt::format("{} that failed during {}, because {}",
+                                                                    plural(count, "request"), what, why)});
+    };
+    leave_out(as_usual, "some also do without it");
+    if (!lost.empty()) {
+      leave_out(in_stall, "Ordeal itself was stalled");
+      return accuse(change, what, lost, during.requests);
+    }
+    if (in_stall > 0) return excuse(change, "requests failed during " + what);
+    if (during.requests == 0)
+      return decision_.unchecked.push_back(
+          {"change-requests", "the requests during " + what + ", because all met another fault"});
+    if (as_usual == 0) ++lossless_;
   }
 
   void accuse(const FaultRecord& change, const std::string& what, const std::vector<LoadRequest>& lost,

@@ -125,6 +125,18 @@ TEST(PlannedChange, IsNotBlamedWhileTheMachineIsBusy) {
   EXPECT_THAT(rollout.verdict(), HasSubstr("eviction-blocked"));
 }
 
+TEST(PlannedChange, ThatLostRequestsSaysWhichOthersItWasNotBlamedFor) {
+  Rollout rollout;
+  rollout.plan = plan_with(event(seconds(3), seconds(5), {"rollout", "", "n1"}));
+  rollout.plan.time_limit = seconds(10);
+  rollout.plan.client.operation_timeout = rollout.plan.client.attempt_timeout = milliseconds(200);
+  rollout.drops_at_ms = {3500, 7500};
+  EXPECT_THAT(rollout.verdict(), ::testing::Not(HasSubstr("unchecked")));
+  rollout.stall = seconds(2);
+  EXPECT_THAT(rollout.verdict(), HasSubstr("requests-dropped"));
+  EXPECT_THAT(rollout.verdict(), ::testing::EndsWith("unchecked change-requests"));
+}
+
 TEST(PlannedChange, MustEndUnlessTheClusterHindersIt) {
   Rollout rollout;
   rollout.drops_at_ms.clear();
