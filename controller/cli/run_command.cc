@@ -32,6 +32,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+
 namespace ordeal::cli {
 namespace {
 
@@ -154,9 +156,9 @@ int failed(const Error& error) {
   return exit_with("run", error, Stage::kRun);
 }
 
-std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerdict verdict,
+std::string step_after_run(const campaign::CampaignOptions& run, const report::VerdictRecord& record,
                            Duration checking) {
-  switch (verdict) {
+  switch (record.verdict) {
     case report::RunVerdict::kInvalid:
       return "open the report in a browser. To report the bug, run `ordeal shrink` and `ordeal export` on "
              "the run's folder";
@@ -169,6 +171,10 @@ std::string step_after_run(const campaign::CampaignOptions& run, report::RunVerd
     case report::RunVerdict::kValid:
       break;
   }
+  // Two statements without a transaction show only in such writes, so this is often the bug itself.
+  if (std::ranges::count(record.unchecked, "half-done", &Unchecked::code) > 0)
+    return "some writes were not acknowledged, and ended half done. If a write must be all or nothing, add "
+           "`atomic: true` to `commands`, and run it again";
   if (system_kind(run.plan).can_be_simulated && run.plan.plants.empty())
     return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";
   if (!run.plan.system.node_names.empty() && run.plan.system.level.empty())
@@ -190,7 +196,7 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
   TableRow row = record_run(*result);
   print_run_result(*result);
   if (is_only_run && !campaign::interrupted())
-    fmt::print("{}", next_line(step_after_run(run, result->verdict.verdict, checking)));
+    fmt::print("{}", next_line(step_after_run(run, result->verdict, checking)));
   if (!result->info.inspect.empty())
     print_line("shell before the violation: " + report::command_words(result->info.inspect));
   if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());

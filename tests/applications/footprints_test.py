@@ -84,6 +84,15 @@ class Long(Application):
             system.write("  ignore: [re*]\n")
         self.run_system(0, KILL_WORKER, MODE="lossy", WORK_SECONDS="0.3")
 
+    def test_a_half_done_write_without_an_acknowledgement_needs_atomic(self):
+        plan = KILL_WORKER.replace("target: worker", "target: web").replace("rate: 4", "rate: 9")
+        plan += "client: {operation_timeout: 5s}\n"
+        self.assertGreater(self.run_system(0, plan, MODE="split")["details"]["unknown-half-done"], 0)
+        self.assertIn("`atomic: true`", self.said.partition("\nnext: ")[2])
+        with (self.folder / "desk/system.yaml").open("a") as system:
+            system.write("  atomic: true\n")
+        self.assertEqual(self.run_system(1, plan, MODE="split")["anomaly"], "half-done", self.said)
+
     def test_old_rows_do_not_hide_a_lost_job(self):
         self.check_lost_job_is_found(OLD_ROWS="1000000")
 

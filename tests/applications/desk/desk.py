@@ -1,7 +1,8 @@
 """A help desk with a job table, a slow worker, a capped feed and logins in a cache.
 
 Run it as `desk.py web` or `desk.py worker`. It is correct, unless MODE is `lossy`: the worker then removes a
-job before it has done it. With FILE, the data is in that file of SQLite. OLD_ROWS fills the tables at first.
+job before it has done it. With `split`, a ticket and its job are two transactions.
+With FILE, the data is in that file of SQLite. OLD_ROWS fills the tables at first.
 """
 
 import contextlib
@@ -51,6 +52,8 @@ def answer(path, body, token):
         return 401, "log in"
     with transaction() as sql:
         [[ticket]] = sql('insert into tickets ("ti""tle") values (%s) returning id', body)
+        if os.environ.get("MODE") == "split":
+            sql("commit; select pg_sleep(1); begin")
         sql("insert into jobs (ticket) values (%s)", ticket)
         [[entry]] = sql("insert into feed (title) values (%s) returning id", body)
         sql("delete from feed where id <= %s", entry - 25)
