@@ -4,6 +4,7 @@
 // stranger.
 
 #include "common/result.h"
+#include "common/time.h"
 #include "nemesis/agent/proc.h"
 
 #include <cstdint>
