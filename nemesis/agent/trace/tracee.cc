@@ -2,13 +2,17 @@
 
 #include "nemesis/agent/proc.h"
 #include "os/clocks.h"
+#include "os/fd.h"
 #include "os/linux_abi.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/ptrace.h>
+#include <sys/ucontext.h>
 #include <sys/user.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -46,6 +50,38 @@ bool has_ended(int status) {
 /// Of a stop that is the delivery of a signal: which. Else 0.
 int signal_of(int status) {
   return status >> 16 == 0 && WSTOPSIG(status) != kCallStop ? WSTOPSIG(status) : 0;
+}
+
+/// The addresses at which a stopped thread continues after its signal handlers. The kernel has saved them on
+/// the stack. A handler blocks more signals than its frame saved, which tells that frame from a stale one.
+std::vector<std::uint64_t> interrupted_addresses([[maybe_unused]] pid_t thread,
+                                                 [[maybe_unused]] std::uint64_t stack) {
+  std::vector<std::uint64_t> addresses;
+#if defined(__x86_64__)
+  constexpr std::size_t kWord = sizeof(std::uint64_t);
+  constexpr std::size_t kHandlerStackMax = std::size_t{64} << 10;
+  constexpr std::size_t kSignalStack = offsetof(ucontext_t, uc_stack.ss_sp) / kWord;
+  constexpr std::size_t kRegisters = offsetof(ucontext_t, uc_mcontext.gregs) / kWord;
+  constexpr std::size_t kMask = offsetof(ucontext_t, uc_sigmask) / kWord;
+  constexpr std::uint16_t kUserCodeSegment = 0x33;
+  std::uint64_t blocked = 0;
+  call_ptrace(PTRACE_GETSIGMASK, thread, sizeof blocked, reinterpret_cast<std::uintptr_t>(&blocked));
+  if (blocked == 0) return addresses;
+  const os::Fd memory(open(fmt::format("/proc/{}/mem", thread).c_str(), O_RDONLY | O_CLOEXEC));
+  std::vector<std::uint64_t> words(kHandlerStackMax / kWord);
+  const ssize_t size =
+      pread(memory.get(), words.data(), kHandlerStackMax, static_cast<off_t>(stack - stack % kWord));
+  words.resize(size > 0 ? static_cast<std::size_t>(size) / kWord : 0);
+  for (std::size_t frame = 0; frame + kMask < words.size(); ++frame) {
+    // Go keeps the signal stacks of other threads right above a thread's own stack.
+    const std::uint64_t signal_stack = words[frame + kSignalStack];
+    if (stack < signal_stack && signal_stack <= stack + frame * kWord) continue;
+    if (static_cast<std::uint16_t>(words[frame + kRegisters + REG_CSGSFS]) == kUserCodeSegment &&
+        (blocked & ~words[frame + kMask]) != 0)
+      addresses.push_back(words[frame + kRegisters + REG_RIP]);
+  }
+#endif
+  return addresses;
 }
 
 }  // namespace
@@ -207,7 +243,8 @@ Status Tracee::while_still(const std::function<bool(std::uint64_t address)>& for
     __ptrace_syscall_info info{};
     const long size =
         call_ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, reinterpret_cast<std::uintptr_t>(&info));
-    return size > 0 && forbidden(info.instruction_pointer);
+    return size > 0 && (forbidden(info.instruction_pointer) ||
+                        std::ranges::any_of(interrupted_addresses(thread, info.stack_pointer), forbidden));
   };
   const Judge let_through = [](const SystemCall&) { return CallVerdict(); };
   Status done =

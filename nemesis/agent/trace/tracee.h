@@ -54,8 +54,8 @@ class Tracee {
 
   /// Has `judge` look at every call until `end`, or until the program has ended.
   void run(MonotonicTime end, const Judge& judge);
-  /// Does `change` while every thread stands still and none is where `forbidden` says. kUnavailable: there
-  /// was always one.
+  /// Does `change` while every thread stands still and none is where `forbidden` says, or will return there
+  /// from a signal handler. kUnavailable: there was always one.
   [[nodiscard]] Status while_still(const std::function<bool(std::uint64_t address)>& forbidden,
                                    const std::function<Status()>& change);
 

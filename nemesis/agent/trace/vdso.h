@@ -23,7 +23,7 @@ class VdsoClock {
 
   /// Whether a thread that is at this address is in the code that `replace` and `restore` change.
   [[nodiscard]] bool contains(std::uint64_t address) const { return address >= begin_ && address < end_; }
-  /// Requires, as `restore` does: every thread stands still, and none is in that code.
+  /// Requires, as `restore` does: every thread stands still, and none is in that code or returns to it.
   [[nodiscard]] Status replace() { return write_code(/*is_replaced=*/true); }
   [[nodiscard]] Status restore() { return write_code(/*is_replaced=*/false); }
   /// At any time after `replace`: how far the clock is ahead, until it says `until`.

@@ -1,17 +1,23 @@
 // Says in turns what it sees of its clocks and of a file, one line each: shim_subject FILE
 //
 //   steady_ns wall_ns wait_ns write_errno sync_ns sync_errno room
+//
+// With SIGNALS in its environment, a second thread reads the clock, and spends most of its time in a handler.
 
 #include <fcntl.h>
 #include <sys/statvfs.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
 #include <condition_variable>
+#include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <mutex>
+#include <thread>
 
 namespace {
 
@@ -25,10 +31,27 @@ int error_of(bool failed) {
   return failed ? errno : 0;
 }
 
+void read_clock_between_signals() {
+  std::signal(SIGALRM, [](int) { usleep(3000); });
+  std::thread([] {
+    for (;;) {
+      static_cast<void>(std::chrono::system_clock::now());
+      getppid();
+    }
+  }).detach();
+  sigset_t alarm;
+  sigemptyset(&alarm);
+  sigaddset(&alarm, SIGALRM);
+  pthread_sigmask(SIG_BLOCK, &alarm, nullptr);
+  const itimerval often{{0, 5000}, {0, 5000}};
+  setitimer(ITIMER_REAL, &often, nullptr);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   if (argc != 2) return 2;
+  if (std::getenv("SIGNALS") != nullptr) read_clock_between_signals();
   const std::string folder = std::filesystem::path(argv[1]).parent_path();
   const int file = open(argv[1], O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0600);
   std::mutex mutex;

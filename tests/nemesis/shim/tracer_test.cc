@@ -88,6 +88,20 @@ TEST_F(TracerTest, WallClockJumpsByWhatWasAskedAndBack) {
   }
 }
 
+TEST_F(TracerTest, ThreadSurvivesThatASignalTookOutOfTheClock) {
+  Subject busy{"SIGNALS=1", "shim_subject_static", folder_.path() + "/other"};
+  busy.next();
+  const ProcessRef process{busy.pid(), read_stat(busy.pid())->start_ticks};
+  for (int i = 0; i < 20 && !HasFailure(); ++i) {
+    jump(seconds(30), seconds(60));
+    EXPECT_TRUE(tracer_.start(process, path_).ok());
+    EXPECT_TRUE(busy.comes([](const Line& line) { return HasFailure() || line.ahead() > 29 * kSecond; }));
+    record_->set_clocks({}, os::monotonic_now());
+    tracer_.stop();
+    EXPECT_TRUE(busy.comes([](const Line& line) { return line.ahead() < kSecond; }));
+  }
+}
+
 TEST_F(TracerTest, ClockComesRightByItselfWhenTheTracerIsKilled) {
   jump(seconds(30), seconds(3));
   ASSERT_EQ(trace(), "");
