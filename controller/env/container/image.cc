@@ -10,6 +10,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
@@ -172,13 +173,12 @@ Result<std::vector<std::string>> libraries_in(std::string_view ldd_output) {
       return Error{ErrorCode::kNotFound,
                    "a library is missing: " + line.substr(line.find_first_not_of("\t "))};
     // "libc.so.6 => /lib/libc.so.6 (0x7f...)", and the loader: "/lib64/ld-linux-x86-64.so.2 (0x7f...)".
-    std::istringstream words(line);
-    for (std::string word; words >> word;) {
-      if (word.starts_with('/')) {
-        found.push_back(word);
-        break;
-      }
-    }
+    // A path may have spaces.
+    line = line.substr(0, line.rfind(" (0x"));
+    const std::size_t blank = std::min(line.find("\t/"), line.find(" /"));
+    if (blank == std::string::npos) continue;
+    line.erase(0, blank + 1);
+    found.push_back(line.substr(0, line.find(" => ")));
   }
   return found;
 }

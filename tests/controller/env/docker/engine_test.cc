@@ -121,6 +121,8 @@ TEST(DockerImage, LibrariesAreThoseThatTheLoaderFinds) {
       "\t/lib64/ld-linux-x86-64.so.2 (0x00007f53f6828000)\n");
   ASSERT_TRUE(found.ok());
   EXPECT_THAT(*found, ElementsAre("/lib/x86_64-linux-gnu/libmnl.so.0", "/lib64/ld-linux-x86-64.so.2"));
+  EXPECT_THAT(libraries_in("\tlibfmt.so.9 => /my tools (new)/libfmt.so.9 (0x00007f53f6754000)\n").value(),
+              ElementsAre("/my tools (new)/libfmt.so.9"));
   EXPECT_THAT(libraries_in("\tlibrocksdb.so.7.8 => not found\n").error().message,
               HasSubstr("librocksdb.so.7.8"));
 }
