@@ -54,6 +54,7 @@ int signal_of(int status) {
 
 /// The addresses at which a stopped thread continues after its signal handlers. The kernel has saved them on
 /// the stack. A handler blocks more signals than its frame saved, which tells that frame from a stale one.
+/// So one that blocks none, with SA_NODEFER, is missed.
 std::vector<std::uint64_t> interrupted_addresses([[maybe_unused]] pid_t thread,
                                                  [[maybe_unused]] std::uint64_t stack) {
   std::vector<std::uint64_t> addresses;

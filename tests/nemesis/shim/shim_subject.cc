@@ -32,7 +32,12 @@ int error_of(bool failed) {
 }
 
 void read_clock_between_signals() {
-  std::signal(SIGALRM, [](int) { usleep(3000); });
+  // The timer begins anew after each handler, so that the thread makes progress on a slow machine too.
+  static constexpr itimerval kSoon{{0, 0}, {0, 2000}};
+  std::signal(SIGALRM, [](int) {
+    usleep(3000);
+    setitimer(ITIMER_REAL, &kSoon, nullptr);
+  });
   std::thread([] {
     for (;;) {
       static_cast<void>(std::chrono::system_clock::now());
@@ -43,8 +48,7 @@ void read_clock_between_signals() {
   sigemptyset(&alarm);
   sigaddset(&alarm, SIGALRM);
   pthread_sigmask(SIG_BLOCK, &alarm, nullptr);
-  const itimerval often{{0, 5000}, {0, 5000}};
-  setitimer(ITIMER_REAL, &often, nullptr);
+  setitimer(ITIMER_REAL, &kSoon, nullptr);
 }
 
 }  // namespace
