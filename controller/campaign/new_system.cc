@@ -144,7 +144,7 @@ std::string application_text(const std::string& name, const std::string& source,
       "# To check the data too, remove the # from these lines, and adapt the request. It must store $MARK.\n"
       "#commands:\n"
       "#  write: >\n"
-      "#    curl -fsSL{} --max-redirs 0 -H \"Host: localhost\" \"$URL/orders\" -d \"customer=$MARK\"\n"
+      "#    curl -fsSL{} --max-redirs 0 -H \"Host: localhost\" \"$URL/orders\" -d \"customer=$MARK\"\n\n"
       "# If a write that fails must be all or nothing too, add `atomic: true` beside `write`.\n\n"
       "# For more than commands can do, adapt client.py, and use these lines in their place:\n"
       "# client: [python3, client.py, \"{{{{port}}}}\"]\n"
