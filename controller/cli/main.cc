@@ -12,7 +12,7 @@
 #include "controller/cli/results.h"
 #include "controller/cli/shard_printer.h"
 #include "controller/env/docker/own_container.h"
-#include "controller/env/k8s/manifests.h"
+#include "controller/env/k8s/objects/manifests.h"
 #include "controller/shards/shard_pod.h"
 #include "controller/systems/commands/command_client.h"
 #include "controller/systems/holder_process.h"

@@ -27,18 +27,29 @@ ordeal_library(env_docker
   PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json)
 
 ordeal_library(env_k8s
-  HEADERS k8s/access.h k8s/api.h k8s/application_copy.h k8s/application_pods.h k8s/pod_spec.h k8s/attached.h k8s/bundle.h k8s/image.h k8s/job.h k8s/json.h k8s/leftovers.h k8s/log_stream.h
-          k8s/manifests.h k8s/place.h k8s/pod_cluster.h k8s/pods.h k8s/rights.h k8s/settings.h k8s/started.h k8s/target.h
-          k8s/attach_label.h k8s/briefing.h k8s/fault_events.h k8s/network_policy.h k8s/run_traffic.h k8s/exec_plugin.h k8s/proxy.h
-          k8s/folder_lines.h k8s/obstacles.h k8s/pod_settings.h k8s/secret_sources.h k8s/services.h k8s/store_transfer.h
-          k8s/copy_namespace.h k8s/mailbox.h k8s/shard_job.h k8s/extra_agents.h k8s/succession.h k8s/target_pods.h
-          k8s/api_waiter.h k8s/change.h k8s/change_injector.h k8s/copy_gate.h k8s/copy_objects.h k8s/installer.h k8s/moment.h k8s/service_entry.h k8s/workloads.h
-  SOURCES k8s/access.cc k8s/api.cc k8s/application_copy.cc k8s/application_pods.cc k8s/attached.cc k8s/bundle.cc k8s/image.cc k8s/job.cc k8s/leftovers.cc k8s/log_stream.cc
-          k8s/manifests.cc k8s/place.cc k8s/pod_cluster.cc k8s/pods.cc k8s/rights.cc k8s/started.cc k8s/target.cc
-          k8s/attach_label.cc k8s/briefing.cc k8s/fault_events.cc k8s/network_policy.cc k8s/run_traffic.cc k8s/exec_plugin.cc k8s/proxy.cc
-          k8s/folder_lines.cc k8s/obstacles.cc k8s/pod_settings.cc k8s/secret_sources.cc k8s/services.cc k8s/copy_namespace.cc k8s/mailbox.cc k8s/store_transfer.cc
-          k8s/hand_over.cc k8s/shard_job.cc k8s/shard_job_follow.cc k8s/extra_agents.cc k8s/succession.cc k8s/target_pods.cc
-          k8s/change.cc k8s/change_injector.cc k8s/copy_gate.cc k8s/copy_objects.cc k8s/installer.cc k8s/pod_release.cc k8s/service_entry.cc k8s/workloads.cc
+  HEADERS k8s/api/access.h k8s/api/api.h k8s/api/api_waiter.h k8s/api/exec_plugin.h k8s/api/json.h k8s/api/log_stream.h
+          k8s/api/pod_spec.h k8s/api/pods.h k8s/api/proxy.h k8s/api/rights.h k8s/api/services.h k8s/api/workloads.h
+          k8s/attach/attach_label.h k8s/attach/attached.h k8s/attach/extra_agents.h k8s/attach/target.h
+          k8s/attach/target_pods.h k8s/cluster/change.h k8s/cluster/change_injector.h k8s/cluster/fault_events.h
+          k8s/cluster/moment.h k8s/cluster/pod_cluster.h k8s/cluster/service_entry.h k8s/cluster/started.h
+          k8s/cluster/succession.h k8s/copy/application_copy.h k8s/copy/application_pods.h k8s/copy/copy_gate.h
+          k8s/copy/copy_namespace.h k8s/copy/copy_objects.h k8s/copy/installer.h k8s/job/folder_lines.h k8s/job/job.h
+          k8s/job/mailbox.h k8s/job/shard_job.h k8s/job/store_transfer.h k8s/objects/bundle.h k8s/objects/image.h
+          k8s/objects/leftovers.h k8s/objects/manifests.h k8s/objects/obstacles.h k8s/objects/pod_settings.h
+          k8s/objects/secret_sources.h k8s/place.h k8s/preflight/briefing.h k8s/preflight/network_policy.h
+          k8s/preflight/run_traffic.h k8s/settings.h
+  SOURCES k8s/api/access.cc k8s/api/api.cc k8s/copy/application_copy.cc k8s/copy/application_pods.cc
+          k8s/attach/attached.cc k8s/objects/bundle.cc k8s/objects/image.cc k8s/job/job.cc k8s/objects/leftovers.cc
+          k8s/api/log_stream.cc k8s/objects/manifests.cc k8s/place.cc k8s/cluster/pod_cluster.cc k8s/api/pods.cc
+          k8s/api/rights.cc k8s/cluster/started.cc k8s/attach/target.cc k8s/attach/attach_label.cc
+          k8s/preflight/briefing.cc k8s/cluster/fault_events.cc k8s/preflight/network_policy.cc
+          k8s/preflight/run_traffic.cc k8s/api/exec_plugin.cc k8s/api/proxy.cc k8s/job/folder_lines.cc
+          k8s/objects/obstacles.cc k8s/objects/pod_settings.cc k8s/objects/secret_sources.cc k8s/api/services.cc
+          k8s/copy/copy_namespace.cc k8s/job/mailbox.cc k8s/job/store_transfer.cc k8s/job/hand_over.cc
+          k8s/job/shard_job.cc k8s/job/shard_job_follow.cc k8s/attach/extra_agents.cc k8s/cluster/succession.cc
+          k8s/attach/target_pods.cc k8s/cluster/change.cc k8s/cluster/change_injector.cc k8s/copy/copy_gate.cc
+          k8s/copy/copy_objects.cc k8s/copy/installer.cc k8s/cluster/pod_release.cc k8s/cluster/service_entry.cc
+          k8s/api/workloads.cc
   DEPS ordeal::env_core
   PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
 

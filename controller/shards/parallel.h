@@ -2,7 +2,7 @@
 // `--parallel N`: the shards of one command run in N pods, and are merged here (docs/guides/scaling-out.md).
 // parallel_commands.h says what each command's pods do.
 
-#include "controller/env/k8s/shard_job.h"
+#include "controller/env/k8s/job/shard_job.h"
 #include "controller/shards/parallel_state.h"
 #include "controller/shards/shards.h"
 

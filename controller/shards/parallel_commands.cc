@@ -1,6 +1,6 @@
 #include "controller/shards/parallel_commands.h"
 
-#include "controller/env/k8s/pod_settings.h"
+#include "controller/env/k8s/objects/pod_settings.h"
 #include "controller/plan/system_kind.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"

@@ -3,7 +3,7 @@
 // and the shards that it has fetched. The folder, STORE/.parallel/KEY, is named after the work, so the same
 // command finds it again after it was killed. Every change is a rename, so a kill leaves nothing half done.
 
-#include "controller/env/k8s/shard_job.h"
+#include "controller/env/k8s/job/shard_job.h"
 #include "os/fd.h"
 
 #include <cstdint>

@@ -2,8 +2,8 @@
 
 #include "common/quantity.h"
 #include "controller/campaign/exit_code.h"
-#include "controller/env/k8s/shard_job.h"
-#include "controller/env/k8s/store_transfer.h"
+#include "controller/env/k8s/job/shard_job.h"
+#include "controller/env/k8s/job/store_transfer.h"
 #include "controller/env/namespaces.h"
 #include "controller/store/machine.h"
 #include "os/clocks.h"

@@ -1,7 +1,7 @@
 #pragma once
 // The first process of each pod of `--parallel`. It runs one shard, and then holds its store until the user's
-// `ordeal` has fetched it (controller/env/k8s/shard_job.h). Its exit code tells the Job whether to retry. A
-// shard that is complete succeeds, whatever it found.
+// `ordeal` has fetched it (controller/env/k8s/job/shard_job.h). Its exit code tells the Job whether to retry.
+// A shard that is complete succeeds, whatever it found.
 
 #include "controller/shards/shards.h"
 

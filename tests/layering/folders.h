@@ -172,7 +172,7 @@ inline const std::vector<Folder> kFolders = {
       "controller/env/*",
       "controller/env/wire",
       "controller/env/driver",
-      "controller/env/k8s/pod_spec.h",
+      "controller/env/k8s/api/pod_spec.h",
       "controller/systems/http/http_client.h",
       "controller/systems/http/http_command.h",
       "controller/env/pipes"},

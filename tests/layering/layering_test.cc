@@ -118,7 +118,7 @@ TEST(Rules, RefusesFolderThatTheTableForbids) {
 }
 
 TEST(Rules, AllowsTheFilesOfAFolderWithoutItsSubfolders) {
-  const std::string path = "controller/env/k8s/job.cc";
+  const std::string path = "controller/env/k8s/job/job.cc";
   EXPECT_THAT(check_includes({path, "#include \"controller/env/cluster.h\"\n"}), IsEmpty());
   EXPECT_THAT(check_includes({path, "#include \"controller/env/docker/engine.h\"\n"}),
               ElementsAre(HasSubstr("may not include")));

@@ -1,7 +1,7 @@
 #pragma once
 // Kubernetes as a place: all that is asked before a run, and where its controller has to be.
 
-#include "controller/env/k8s/secret_sources.h"
+#include "controller/env/k8s/objects/secret_sources.h"
 #include "controller/env/k8s/settings.h"
 #include "controller/env/place.h"
 

@@ -4,7 +4,7 @@
 
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/env/k8s/pod_spec.h"
+#include "controller/env/k8s/api/pod_spec.h"
 #include "controller/plan/yaml_tree.h"
 #include "controller/systems/application/read_application.h"
 #include "os/json.h"

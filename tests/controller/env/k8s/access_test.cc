@@ -1,8 +1,8 @@
 // Kubeconfigs and proxies, by kubectl's rules. tests/controller/cli/kubeconfig_test.py has the cases that
 // need TLS, a proxy or a terminal.
 
-#include "controller/env/k8s/api.h"
-#include "controller/env/k8s/proxy.h"
+#include "controller/env/k8s/api/api.h"
+#include "controller/env/k8s/api/proxy.h"
 #include "tests/controller/env/fake_server.h"
 #include "tests/support/program.h"
 

@@ -1,8 +1,8 @@
 #pragma once
 // An API server on loopback that answers each request by a function, on a thread of its own.
 
-#include "controller/env/k8s/access.h"
-#include "controller/env/k8s/json.h"
+#include "controller/env/k8s/api/access.h"
+#include "controller/env/k8s/api/json.h"
 #include "tests/controller/env/loopback.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // The client of the API server, against replies that a real one gave (tests/k8s/record).
 
-#include "controller/env/k8s/log_stream.h"
-#include "controller/env/k8s/rights.h"
+#include "controller/env/k8s/api/log_stream.h"
+#include "controller/env/k8s/api/rights.h"
 #include "tests/controller/env/loopback.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"

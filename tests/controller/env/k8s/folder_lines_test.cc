@@ -1,11 +1,11 @@
 // A folder on its way through a pod's log.
 
-#include "controller/env/k8s/folder_lines.h"
+#include "controller/env/k8s/job/folder_lines.h"
 
 #include "common/byte_text.h"
 #include "common/codec.h"
 #include "common/prng.h"
-#include "controller/env/k8s/store_transfer.h"
+#include "controller/env/k8s/job/store_transfer.h"
 #include "tests/controller/env/k8s/answering_server.h"
 #include "tests/support/program.h"
 

@@ -1,11 +1,11 @@
 // Ordeal's pods in a namespace with quotas, taints and Secrets. The refusals are in the words of
 // Kubernetes 1.34.
 
-#include "controller/env/k8s/pod_settings.h"
+#include "controller/env/k8s/objects/pod_settings.h"
 
-#include "controller/env/k8s/image.h"
-#include "controller/env/k8s/manifests.h"
-#include "controller/env/k8s/obstacles.h"
+#include "controller/env/k8s/objects/image.h"
+#include "controller/env/k8s/objects/manifests.h"
+#include "controller/env/k8s/objects/obstacles.h"
 #include "os/clocks.h"
 #include "tests/controller/env/k8s/answering_server.h"
 

@@ -1,8 +1,8 @@
 // What a planned change reads from the objects of a release, and where the load goes meanwhile.
 
-#include "controller/env/k8s/installer.h"
-#include "controller/env/k8s/service_entry.h"
-#include "controller/env/k8s/workloads.h"
+#include "controller/env/k8s/api/workloads.h"
+#include "controller/env/k8s/cluster/service_entry.h"
+#include "controller/env/k8s/copy/installer.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 #pragma once
 // A mock API server on a loopback port.
 
-#include "controller/env/k8s/access.h"
+#include "controller/env/k8s/api/access.h"
 #include "tests/controller/env/loopback.h"
 
 #include <fmt/format.h>

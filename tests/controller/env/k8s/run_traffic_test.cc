@@ -1,6 +1,6 @@
 // NetworkPolicies against the traffic of a run, and the policies that are proposed.
 
-#include "controller/env/k8s/run_traffic.h"
+#include "controller/env/k8s/preflight/run_traffic.h"
 
 #include "os/json.h"
 

@@ -1,7 +1,7 @@
 // The label that forbids attaching, and the Events of faults, against a mock API server.
 
-#include "controller/env/k8s/attach_label.h"
-#include "controller/env/k8s/fault_events.h"
+#include "controller/env/k8s/attach/attach_label.h"
+#include "controller/env/k8s/cluster/fault_events.h"
 #include "os/clocks.h"
 #include "os/json.h"
 #include "tests/controller/env/k8s/routed_api.h"

@@ -1,4 +1,4 @@
-#include "controller/env/k8s/services.h"
+#include "controller/env/k8s/api/services.h"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // How the end of an Indexed Job is read, against a mock API server.
 
-#include "controller/env/k8s/shard_job.h"
+#include "controller/env/k8s/job/shard_job.h"
 
 #include "tests/controller/env/k8s/answering_server.h"
 

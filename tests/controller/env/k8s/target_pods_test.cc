@@ -1,10 +1,10 @@
 // Which pods --attach chooses, and which pod a node follows, against a mock API server.
 
-#include "controller/env/k8s/target_pods.h"
+#include "controller/env/k8s/attach/target_pods.h"
 
-#include "controller/env/k8s/extra_agents.h"
-#include "controller/env/k8s/manifests.h"
-#include "controller/env/k8s/succession.h"
+#include "controller/env/k8s/attach/extra_agents.h"
+#include "controller/env/k8s/cluster/succession.h"
+#include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/places.h"
 #include "os/percent.h"
 #include "tests/controller/env/k8s/routed_api.h"

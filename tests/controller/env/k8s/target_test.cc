@@ -1,10 +1,10 @@
 // What is read before a run: kubeconfigs, and the pods that are to be joined.
 
-#include "controller/env/k8s/target.h"
+#include "controller/env/k8s/attach/target.h"
 
-#include "controller/env/k8s/application_pods.h"
-#include "controller/env/k8s/bundle.h"
-#include "controller/env/k8s/pods.h"
+#include "controller/env/k8s/api/pods.h"
+#include "controller/env/k8s/copy/application_pods.h"
+#include "controller/env/k8s/objects/bundle.h"
 #include "controller/env/replica_end.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"

@@ -1,0 +1,125 @@
+#pragma once
+// One planned change of a release, which Kubernetes carries out by its own rules: a rollout, an eviction, a
+// scaling, an upgrade, or the deletion of a pod. It needs no agent, and no permission outside the namespace.
+// This asks for it, follows it to its end, and measures what the verdict needs (docs/formats/history.md).
+
+#include "common/environment.h"
+#include "controller/env/k8s/api/api_waiter.h"
+#include "controller/env/k8s/api/workloads.h"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace ordeal::env::k8s {
+
+/// What an upgrade has done so far.
+struct UpgradeSteps {
+  bool ran_hooks = false;                ///< before it changed anything else
+  std::optional<MonotonicTime> applied;  ///< when those had finished
+  std::set<WorkloadName> workloads;      ///< whose template or replicas it changes
+  bool hook_failed = false;
+};
+
+/// The release that changes act on.
+class Release {
+ public:
+  Release() = default;
+  Release(const Release&) = delete;
+  Release& operator=(const Release&) = delete;
+  virtual ~Release() = default;
+
+  struct Node {
+    NodeId id;
+    WorkloadName workload;
+    std::string pod;
+    bool was_ready = false;      ///< at some time
+    bool gets_requests = false;  ///< of the load
+    bool has_service = false;    ///< through which they come
+  };
+  [[nodiscard]] virtual std::vector<Node> release_nodes() const = 0;
+  /// As the watch has told of them.
+  [[nodiscard]] virtual const std::map<std::string, Pod>& current_pods() const = 0;
+  /// While more calls have said true than false, it is no news that the node's pod goes.
+  virtual void expect_replacement(NodeId node, bool expected) = 0;
+  /// How long a change may make no progress, apart from the grace periods.
+  [[nodiscard]] virtual Duration patience() const = 0;
+  /// Empty: the workload may get such a change.
+  [[nodiscard]] virtual std::string why_spared(const WorkloadName& /*workload*/,
+                                               ChangeFault::Action /*action*/) const {
+    return {};
+  }
+  /// Whether it is Ordeal's own copy.
+  [[nodiscard]] virtual bool is_copy() const { return false; }
+  /// Does what `helm upgrade` does, without waiting for the workloads.
+  virtual Async<Status> upgrade(ApiWaiter& api, NextRelease next, UpgradeSteps& steps);
+};
+
+class PlannedChange {
+ public:
+  /// The references must outlive this. Requires: `spec` is a ChangeFault, or deletes a pod.
+  PlannedChange(Release& release, ApiWaiter& api, const FaultSpec& spec);
+
+  /// Returns when the change has ended, or never will.
+  Async<Nothing> carry_out();
+  /// Scales back. Requires: carry_out has returned.
+  Async<Nothing> undo();
+  /// Makes both return soon.
+  void abandon() { is_abandoned_ = true; }
+  /// To be called often while the change is active.
+  void observe();
+  /// Its nodes are no longer expected to go.
+  void close();
+
+  [[nodiscard]] bool has_begun() const { return has_begun_; }
+  [[nodiscard]] bool is_over() const { return is_over_; }
+  /// Requires: is_over().
+  [[nodiscard]] bool has_ended() const { return outcome_ == "ended"; }
+  /// Why it has not begun or not ended.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+  [[nodiscard]] Value::Map measured() const;
+
+ private:
+  using Action = ChangeFault::Action;
+
+  Async<Status> read_workloads();
+  Async<Status> roll_out();
+  Async<Status> scale();
+  Async<Status> upgrade();
+  Async<Status> remove_pods();
+  /// kUnavailable: a budget refuses it for now.
+  Async<Status> remove_pod(Pod pod);
+  Async<Status> await_workloads();
+  Async<Status> await_replacements(std::vector<Pod> removed,
+                                   std::map<WorkloadName, std::size_t> ready_before);
+  /// An error: the change is to be given up.
+  Async<Status> wait_a_moment();
+  void take_workload(const WorkloadName& workload, const WorkloadState& state);
+  void expect(NodeId node);
+  [[nodiscard]] std::vector<Pod> own_pods() const;
+  [[nodiscard]] Error give_up();
+  void conclude(const Status& status);
+
+  Release& release_;
+  ApiWaiter& api_;
+  const bool deletes_;  ///< in place of an eviction
+  const ChangeFault fault_;
+  const MonotonicTime began_ = os::monotonic_now();
+  std::map<WorkloadName, WorkloadState> workloads_;  ///< as they were before the change
+  std::set<NodeId> expected_;
+  UpgradeSteps steps_;
+  bool has_begun_ = false;
+  bool is_over_ = false;
+  bool is_abandoned_ = false;
+  std::string outcome_;  ///< ended, blocked, stuck, or hindered by something other than the release
+  std::string problem_;
+  std::set<std::string> seen_;  ///< each state that each pod was ever in. A new one is progress
+  MonotonicTime progressed_ = began_;
+  MonotonicTime observed_ = began_;
+  Duration away_;                ///< while some workload had no ready pod
+  Value::List ready_ms_;         ///< when each new pod became ready
+  std::set<std::string> ready_;  ///< the pods that were ready, by uid
+};
+
+}  // namespace ordeal::env::k8s

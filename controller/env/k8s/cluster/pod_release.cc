@@ -1,0 +1,126 @@
+// The part of PodCluster that treats its pods as a release: their Services, their machines, and what the
+// kubelet does to their containers.
+
+#include "controller/env/k8s/api/json.h"
+#include "controller/env/k8s/cluster/pod_cluster.h"
+#include "controller/plan/listed_faults.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+
+namespace ordeal::env::k8s {
+
+Status PodCluster::follow_services() {
+  std::vector<Pod> pods;
+  for (const Member& member : members_) pods.push_back(pod_of(member));
+  const auto services = find_services(api_, pods);
+  if (!services.ok()) return services.error();
+  if (!services->empty()) {
+    entry_.emplace(api_, *watch_, *services);
+    if (Status listed = entry_->wait_until(kPodStartLimit, [] { return Status(); }); !listed.ok())
+      return listed;
+  }
+  poll_pods();
+  return {};
+}
+
+Status PodCluster::learn_zones() {
+  const auto place = options_.plan == nullptr ? std::nullopt : find_place_target(*options_.plan);
+  if (!place) return {};
+  // Ignored if it fails: a Service may tell them too.
+  const json::value machines = api_.get_or_null("/api/v1/nodes");
+  for (const json::value& machine : list_at(machines, "/items"))
+    zones_[text_at(machine, "/metadata/name")] =
+        text_at(machine, "/metadata/labels/topology.kubernetes.io~1zone");
+  if (placement().places.contains(place->second)) return {};
+  return invalid_argument(
+      fmt::format("{} is zone, but no pod is known to be in one. Its machine needs the label "
+                  "topology.kubernetes.io/zone. "
+                  "Use the target machine instead",
+                  place->first));
+}
+
+Result<std::string> PodCluster::route(NodeId node) {
+  const Member& member = member_of(node);
+  if (!member.has_entered) return std::string();
+  poll_pods();
+  std::set<std::string> taken;
+  for (const Member& each : members_) taken.insert(each.pod);
+  return entry_.value().route(member.workload, member.pod, taken);
+}
+
+Placement PodCluster::placement() const {
+  Placement placement;
+  for (const Member& member : members_) {
+    const auto pod = watch_->pods().find(member.pod);
+    if (pod == watch_->pods().end() || pod->second.machine.empty()) continue;
+    const std::string& machine = pod->second.machine;
+    placement.places["machine"][machine].push_back(member.node);
+    for (const auto* zones : {&zones_, entry_ ? &entry_->zones() : &zones_}) {
+      if (!zones->contains(machine) || zones->at(machine).empty()) continue;
+      placement.places["zone"][zones->at(machine)].push_back(member.node);
+      break;
+    }
+  }
+  return placement;
+}
+
+std::vector<Release::Node> PodCluster::release_nodes() const {
+  std::vector<Node> nodes;
+  for (const Member& member : members_) {
+    const bool gets_requests = entries_.empty() || std::ranges::count(entries_, member.node) > 0;
+    nodes.push_back(
+        {member.node, member.workload, member.pod, member.was_ready, gets_requests, member.has_entered});
+  }
+  return nodes;
+}
+
+void PodCluster::note_memory_end(const Member& member, const Pod& pod, const std::string& container) {
+  constexpr Duration kNoticedWithin = seconds(5);
+  const std::string how = fmt::format("the memory limit of {} (container {} of pod {})",
+                                      pod.container(container).memory_limit, container, pod.name);
+  deaths_.push_back(
+      {member.node, "it was ended by " + how,
+       NodeDeath{
+           .node = member.node, .how = how, .words = "", .cause = kMemoryCause, .lead = kNoticedWithin}});
+}
+
+bool PodCluster::note_kubelet_end(const Member& member, const Pod& pod, const std::string& container) {
+  const Container& ended = pod.container(container);
+  const std::string words = ended.probed ? why_stopped(api_, pod, container) : "";
+  const bool by_probe = words.find(" probe") != std::string::npos;
+  if (!by_probe && ended.end_reason == "OOMKilled" && !ended.memory_limit.empty())
+    return note_memory_end(member, pod, container), true;
+  // A machine that runs out of memory or evicts the pod says nothing about the release.
+  if (!by_probe && (ended.end_reason == "OOMKilled" || pod.failed || pod.disrupted)) return false;
+  // The kubelet may have dropped its event, but nobody else stops our supervisor.
+  const bool is_supervised = is_copy() && container == member.container;
+  if (!by_probe &&
+      !(is_supervised && ended.probed && (ended.exit_code == 0 || ended.exit_code == 128 + SIGKILL)))
+    return false;
+  const Duration lead = ended.patience + seconds(pod.grace_seconds);
+  // The kubelet would have given a new container its startup probe, but the supervisor's restart got none.
+  if (is_supervised && member.restarted > os::monotonic_now() - lead) return ++restarts_[member.node], true;
+  const std::string how =
+      fmt::format("its {} probe (container {} of pod {})",
+                  words.find("startup") == std::string::npos ? "liveness" : "startup", container, pod.name);
+  deaths_.push_back(
+      {member.node, "it was ended by " + how,
+       NodeDeath{.node = member.node, .how = how, .words = "", .cause = kLivenessCause, .lead = lead}});
+  return true;
+}
+
+/// Any other end of a sidecar is its restart policy's business.
+void PodCluster::note_other_ends(const Member& member, const Pod& pod) {
+  for (const auto& [name, container] : pod.containers) {
+    if (container.ended_id.empty() || name == member.container || name.starts_with("ordeal-") ||
+        std::ranges::count(member.companions, name, &Companion::name) > 0)
+      continue;
+    if (other_ends_.insert(container.ended_id).second && !pod.deleted) note_kubelet_end(member, pod, name);
+  }
+}
+
+}  // namespace ordeal::env::k8s
