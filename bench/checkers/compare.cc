@@ -42,8 +42,11 @@ Result<Measured> read_lines(const std::string& output, const Comparison& compari
   std::string path;
   std::size_t count = 0;
   while (lines >> pass >> verdict >> check_ns >> parse_ns >> path) {
-    const std::size_t file = count++ % comparison.files.size();
-    if (pass >= pass_ms.size() || path != comparison.files[file]) break;
+    const std::size_t file = count % comparison.files.size();
+    const bool is_due = pass == count / comparison.files.size() && path == comparison.files[file];
+    const bool is_verdict = verdict == "valid" || verdict == "invalid" || verdict == "unknown";
+    if (pass >= pass_ms.size() || !is_due || !is_verdict) break;
+    ++count;
     pass_ms[pass] += static_cast<double>(check_ns) / 1e6;
     if (pass == 0) measured.parse_ms += static_cast<double>(parse_ns) / 1e6;
     measured.answers[file] = verdict;

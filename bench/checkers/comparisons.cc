@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -56,43 +55,21 @@ class AllComparisons {
     return {threads == "1" ? "ordeal, 1 thread" : "ordeal, all cores", {comparing_.checker, threads}};
   }
 
-  /// The driver, built against the checkout; nothing when that was not given or does not work.
-  std::optional<Side> build(const std::string& name, const std::string& checkout) const {
-    if (checkout.empty()) {
-      fmt::print("{}: not given, left out\n", name);
-      return std::nullopt;
-    }
-    const std::string out = comparing_.directory + "/" + name;
-    fs::create_directories(out);
-    const std::string log = out + "/build.log";
-    std::vector<std::string> command = {"bash", "bench/checkers/anchors/build", name, checkout, out};
-    if (name == "knossos") command.push_back(comparing_.checkouts.high_scale_lib);
-    fmt::print("{}: building\n", name);
-    std::fflush(stdout);
-    const Result<Finished> built = run_program(command, 1200, log);
-    if (built.ok()) return Side{name, {out + "/run"}};
-    fmt::print("{}: left out, the build {}; its last words:\n", name, built.error().message);
-    print_end(log);
+  static std::optional<Side> peer(const std::string& name, const std::string& program) {
+    if (!program.empty()) return Side{name, {fs::absolute(program).string()}};
+    fmt::print("{}: not given, left out\n", name);
     return std::nullopt;
   }
 
-  static void print_end(const std::string& log) {
-    std::ifstream input(log);
-    std::vector<std::string> lines;
-    for (std::string line; std::getline(input, line);) lines.push_back(line.substr(0, 160));
-    for (std::size_t i = lines.size() - std::min<std::size_t>(lines.size(), 8); i < lines.size(); ++i)
-      fmt::print("    {}\n", lines[i]);
-  }
-
   void compare_folder(const std::string& title, const std::string& model, const Side& other,
-                      const std::string& checkout, std::string_view part, std::string_view extension) {
+                      const std::string& folder, std::string_view part, std::string_view extension) {
     std::size_t empty = 0;
     Comparison comparison{.title = title,
                           .model = model,
-                          .files = find_files(checkout, part, extension, empty),
+                          .files = find_files(folder, part, extension, empty),
                           .passes = kPasses};
     if (comparison.files.empty()) {
-      fmt::print("\n{}: no files *{}*{} below {}, left out\n", title, part, extension, checkout);
+      fmt::print("\n{}: no files *{}*{} below {}, left out\n", title, part, extension, folder);
       return;
     }
     if (empty > 0) comparison.title += fmt::format(" ({} empty left out)", empty);
@@ -100,33 +77,31 @@ class AllComparisons {
   }
 
   void compare_porcupine() {
-    const std::string& checkout = comparing_.checkouts.porcupine;
-    const std::optional<Side> porcupine = build("porcupine", checkout);
+    const std::string& folder = comparing_.peers.porcupine_data;
+    const std::optional<Side> porcupine = peer("porcupine", comparing_.peers.porcupine);
     if (!porcupine) return;
-    compare_folder("Porcupine's etcd logs", "register", *porcupine, checkout, "test_data/jepsen/", ".log");
-    compare_folder("Porcupine's key-value files, by key", "append", *porcupine, checkout, "test_data/kv/",
-                   ".txt");
+    compare_folder("Porcupine's etcd logs", "register", *porcupine, folder, "/jepsen/", ".log");
+    compare_folder("Porcupine's key-value files, by key", "append", *porcupine, folder, "/kv/", ".txt");
   }
 
   void compare_knossos() {
-    const std::string& checkout = comparing_.checkouts.knossos;
-    const std::optional<Side> knossos = build("knossos", checkout);
+    const std::string& folder = comparing_.peers.knossos_data;
+    const std::optional<Side> knossos = peer("knossos", comparing_.peers.knossos);
     if (!knossos) return;
-    compare_folder("Knossos's memstress histories", "cas-register:0", *knossos, checkout, "memstress3-",
+    compare_folder("Knossos's memstress histories", "cas-register:0", *knossos, folder, "memstress3-",
                    ".edn");
-    compare_folder("Knossos's bad histories", "cas-register:0", *knossos, checkout, "cas-register/bad/",
+    compare_folder("Knossos's bad histories", "cas-register:0", *knossos, folder, "cas-register/bad/",
                    ".edn");
   }
 
   void compare_transactions() {
     std::vector<Side> sides = {ours("1")};
-    for (const auto& [name, checkout] :
-         {std::pair<std::string, std::string>("awdit", comparing_.checkouts.awdit),
-          {"plume", comparing_.checkouts.plume}}) {
-      if (std::optional<Side> side = build(name, checkout)) sides.push_back(*std::move(side));
+    for (const auto& [name, program] : {std::pair<std::string, std::string>("awdit", comparing_.peers.awdit),
+                                        {"plume", comparing_.peers.plume}}) {
+      if (std::optional<Side> side = peer(name, program)) sides.push_back(*std::move(side));
     }
     if (sides.size() == 1) return;
-    for (const std::string& file : comparing_.checkouts.histories)
+    for (const std::string& file : comparing_.peers.histories)
       compare_levels(file, file, sides, comparing_.rounds, kPasses);
     for (const std::uint64_t operations : comparing_.transaction_operations) {
       for (const bool bad : {false, true}) compare_generated(operations, bad, sides);

@@ -1,7 +1,6 @@
 #pragma once
-// Which checkers are compared with ours, and on what. Each is a checkout of its repository that the caller
-// has; a small driver over its public interface is built against it in a directory outside the tree, by
-// bench/checkers/anchors/build. What is not given, or cannot be built here, is left out and said so.
+// Which checkers are compared with ours, and on what. Each peer is a finished program that the caller gives.
+// bench/README.md says what it must read and print. The output names each peer that is not given or fails.
 
 #include "bench/checkers/compare.h"
 
@@ -11,23 +10,24 @@
 
 namespace ordeal::bench {
 
-/// Folders; empty: not given.
-struct Checkouts {
+/// The peers' programs and their histories. An empty text means that it was not given.
+struct Peers {
   std::string porcupine;
+  std::string porcupine_data;  ///< a folder
   std::string knossos;
-  std::string high_scale_lib;  ///< sources of a library that Knossos needs and Debian has not
+  std::string knossos_data;  ///< a folder
   std::string awdit;
   std::string plume;
   std::vector<std::string> histories;  ///< files in Plume's format, beside the generated ones
 };
 
 struct Comparing {
-  Checkouts checkouts;
+  Peers peers;
   std::vector<std::uint64_t> transaction_operations;  ///< sizes of generated histories for AWDIT and Plume
   std::uint64_t plume_operations_max = 0;             ///< larger ones are not shown to Plume
   std::string program;                                ///< this one
   std::string checker;                                ///< bench-check-files
-  std::string directory;                              ///< for builds and histories
+  std::string directory;                              ///< for histories and the programs' errors
   Rounds rounds;
 };
 

@@ -24,15 +24,26 @@ struct Options {
   bool keep = false;
 };
 
+CLI::Option* add_peer(CLI::App& app, const std::string& flag, std::string& program) {
+  return app.add_option(flag, program, "Run this program as that checker. See bench/README.md.")
+      ->check(CLI::ExistingFile);
+}
+
+void add_peer_with_data(CLI::App& app, const std::string& flag, std::string& program, std::string& data) {
+  CLI::Option* peer = add_peer(app, flag, program);
+  CLI::Option* folder =
+      app.add_option(flag + "-data", data, "Take that checker's histories from this folder.");
+  folder->check(CLI::ExistingDirectory)->needs(peer);
+  peer->needs(folder);
+}
+
 void add_options(CLI::App& app, Options& options) {
-  Checkouts& checkouts = options.comparing.checkouts;
-  app.add_option("--porcupine", checkouts.porcupine, "checkout of anishathalye/porcupine");
-  app.add_option("--knossos", checkouts.knossos, "checkout of jepsen-io/knossos");
-  app.add_option("--high-scale-lib", checkouts.high_scale_lib,
-                 "checkout of boundary/high-scale-lib, which Knossos needs");
-  app.add_option("--awdit", checkouts.awdit, "checkout of lassemoldrup/AWDIT");
-  app.add_option("--plume", checkouts.plume, "checkout of dracoooooo/Plume");
-  app.add_option("--history", checkouts.histories, "file in Plume's format to compare on as well")
+  Peers& peers = options.comparing.peers;
+  add_peer_with_data(app, "--porcupine", peers.porcupine, peers.porcupine_data);
+  add_peer_with_data(app, "--knossos", peers.knossos, peers.knossos_data);
+  add_peer(app, "--awdit", peers.awdit);
+  add_peer(app, "--plume", peers.plume);
+  app.add_option("--history", peers.histories, "file in Plume's format to compare on as well")
       ->check(CLI::ExistingFile);
   app.add_option("--transactions", options.comparing.transaction_operations,
                  "operations of the generated histories of transactions")
@@ -55,7 +66,7 @@ void add_options(CLI::App& app, Options& options) {
   app.add_option("--rounds", options.comparing.rounds.count, "interleaved rounds")->check(CLI::Range(1, 100));
   app.add_option("--seconds", options.comparing.rounds.seconds_max, "time limit of one process");
   app.add_option("--work", options.comparing.directory,
-                 "where to build and to write histories; it is kept. Otherwise a temporary directory");
+                 "Write histories and errors.log to this folder, and keep it. Default: a temporary one.");
 }
 
 int compare_and_measure(Options& options, const std::string& program) {
