@@ -1,5 +1,6 @@
 add_subdirectory(clients)
 add_subdirectory(plan)
+add_subdirectory(timeline)
 add_subdirectory(run)
 add_subdirectory(statistics)
 add_subdirectory(svg)

@@ -135,7 +135,6 @@ class AvailabilityRun {
   // Event by event: every event of a client is time that it had, every ok ends what was without one.
   void replay() {
     const auto events = events_in_order(operations_);
-    find_heal();
     const AskingTime begin{history_.time(events.front().first), Duration()};
     end_ = history_.time(events.back().first);
     gap_ = begin_at(begin);
@@ -165,15 +164,6 @@ class AvailabilityRun {
     const NodeId node = node_of(history_, operation);
     if (node != kNoNode) nodes_.at(node).end_at(now, operation);
     if (heal_ && !recovery_ && position > *heal_) recovery_ = now.real - history_.time(*heal_);
-  }
-
-  /// When the last fault was over: its end was seen, or at least asked for.
-  void find_heal() {
-    for (std::uint32_t i = 0; i < history_.size(); ++i) {
-      const std::string& f = history_.f_text(i);
-      const bool ends = f == "heal" || f == "stop" || f.starts_with("stop-");
-      if (ends && history_.process(i) == kNemesisProcess) heal_ = i;
-    }
   }
 
   [[nodiscard]] Value by_f_text() const {
@@ -551,7 +541,7 @@ class AvailabilityRun {
   OkGap gap_;
   std::map<NodeId, OkGap> nodes_;
   std::map<std::int64_t, OkGap> processes_;
-  std::optional<std::uint32_t> heal_;  ///< position
+  const std::optional<std::uint32_t> heal_ = read_nemesis(history_).last_heal;  ///< position
   std::optional<Duration> recovery_;
   std::string silent_nodes_;  ///< the end of the valid finding's sentence
 };

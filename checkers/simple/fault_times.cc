@@ -26,21 +26,15 @@ class Reader {
   explicit Reader(const HistoryTable& history)
       : history_(history), kills_(history.find_name("kill").has_value()) {}
 
-  std::vector<FaultTime> read() && {
+  NemesisLines read() && {
     for (std::uint32_t i = 0; i < history_.size(); ++i) {
       if (history_.process(i) == kNemesisProcess) follow(i);
     }
-    std::erase_if(faults_, [](const Followed& fault) { return fault.never; });
-    std::ranges::stable_sort(faults_, {}, &Followed::start);
-    return {faults_.begin(), faults_.end()};
+    return {std::move(faults_), last_heal_, first_unknown_};
   }
 
  private:
-  struct Followed : FaultTime {
-    bool never = false;  ///< nothing was done
-    bool outlasts_heals = false;
-    std::string stopped_node;
-  };
+  using Followed = FaultLines;
 
   void follow(std::uint32_t i) {
     const std::string& f = history_.f_text(i);
@@ -49,15 +43,18 @@ class Reader {
       faults_.push_back({{"", f, i, i, i}, false, true, ""});
       return date_back(faults_.back(), history_.pool().value(history_.value(i)).find("earliest"));
     }
+    if (f == "heal" || f == "stop" || f.starts_with("stop-")) last_heal_ = i;
     if (f == "heal") return end_all(i);
     if (f == "stop") return end(i, "fault", /*all_else=*/true);
     if (f == "resume") return end(i, "pause", /*all_else=*/false);
     if (const std::string kind = kind_after("stop-", f); !kind.empty()) return end(i, kind, false);
     // Jepsen's databases are killed and started, its partitions started and stopped.
+    if (f == "start" && kills_ && history_.find_name("stop")) first_unknown_ = first_unknown_.value_or(i);
     if (f == "start" && kills_) return end(i, "kill", false);
     if (f == "start") return begin(i, "fault");
     if (f == "kill" || f == "pause" || f == kKilledOutside) return begin(i, f);
-    if (const std::string kind = kind_after("start-", f); !kind.empty()) begin(i, kind);
+    if (const std::string kind = kind_after("start-", f); !kind.empty()) return begin(i, kind);
+    first_unknown_ = first_unknown_.value_or(i);
   }
 
   void follow_node(std::uint32_t i, bool stopped) {
@@ -72,20 +69,19 @@ class Reader {
   void begin(std::uint32_t i, const std::string& kind) {
     const Value value = history_.pool().value(history_.value(i));
     const std::string id = text_of(value, "fault");
-    Followed* open = find_open(kind, id);
-    if (history_.type(i) != OpType::kInvoke && open != nullptr) {
+    Followed* open = find_last(kind, id, is_open);
+    // The final heal may overtake an answer. Only an id then tells whose answer it is.
+    const bool is_answer = history_.type(i) != OpType::kInvoke && (open != nullptr || !id.empty());
+    if (Followed* asked = is_answer ? find_last(kind, id, is_asked) : nullptr) asked->starts.push_back(i);
+    if (is_answer && open != nullptr) {
       open->never = value.find("skipped") != nullptr || value.find("unsupported") != nullptr;
       if (open->never) open->end = i;
       if (value.find("came_back") != nullptr) date_back(*open, value.find("earliest"));
       return;
     }
-    if (open != nullptr && id.empty()) return;  // Struck again, while it was in force.
-    Followed fault;
-    fault.id = id;
-    fault.kind = kind;
-    fault.start = fault.line = i;
-    fault.outlasts_heals = value.find("lasting") != nullptr;
-    faults_.push_back(std::move(fault));
+    if (open != nullptr && id.empty()) return open->stops.clear();  // Struck again, while it was in force.
+    faults_.push_back({{id, kind, i, std::nullopt, i}, false, value.find("lasting") != nullptr, ""});
+    if (!is_answer && history_.f_text(i) != kKilledOutside) faults_.back().starts = {i};
   }
 
   void date_back(Followed& fault, const Value* earliest) const {
@@ -95,14 +91,14 @@ class Reader {
 
   void end(std::uint32_t i, const std::string& kind, bool all_else) {
     const std::string id = text_of(history_.pool().value(history_.value(i)), "fault");
-    for (auto fault = faults_.rbegin(); fault != faults_.rend(); ++fault) {
-      if (fault->kind == kind && fault->id == id) return change(*fault, i);
-    }
+    if (Followed* asked = find_last(kind, id, is_asked)) add_stop(*asked, i);
+    if (Followed* fault = find_last(kind, id)) return change(*fault, i);
     if (all_else) end_all(i);
   }
 
   void end_all(std::uint32_t i) {
     for (Followed& fault : faults_) {
+      if (is_asked(fault)) add_stop(fault, i);
       if (!fault.end || asked_by_heal_ == fault.end) change(fault, i);
     }
     asked_by_heal_ = i;
@@ -115,9 +111,21 @@ class Reader {
     fault.end = refused ? std::nullopt : std::optional(i);
   }
 
-  Followed* find_open(const std::string& kind, const std::string& id) {
+  /// Jepsen also stops what is over, as at the end of a test. Such a line is not the fault's.
+  void add_stop(Followed& fault, std::uint32_t i) const {
+    const bool is_over =
+        fault.id.empty() && !fault.stops.empty() && history_.type(fault.starts.back()) != OpType::kOk &&
+        history_.type(fault.stops.back()) == OpType::kInfo && history_.error(fault.stops.back()).is_nil();
+    if (!is_over) fault.stops.push_back(i);
+  }
+
+  static bool is_open(const Followed& fault) { return !fault.end; }
+  static bool is_asked(const Followed& fault) { return !fault.starts.empty(); }
+
+  Followed* find_last(const std::string& kind, const std::string& id,
+                      bool (*fits)(const Followed&) = nullptr) {
     const auto found = std::find_if(faults_.rbegin(), faults_.rend(), [&](const Followed& fault) {
-      return fault.kind == kind && !fault.end && fault.id == id;
+      return fault.kind == kind && fault.id == id && (fits == nullptr || fits(fault));
     });
     return found == faults_.rend() ? nullptr : &*found;
   }
@@ -126,12 +134,21 @@ class Reader {
   const bool kills_;
   std::vector<Followed> faults_;
   std::optional<std::uint32_t> asked_by_heal_;  ///< the last event of a heal: its completion may follow
+  std::optional<std::uint32_t> last_heal_;
+  std::optional<std::uint32_t> first_unknown_;
 };
 
 }  // namespace
 
-std::vector<FaultTime> fault_times(const HistoryTable& history) {
+NemesisLines read_nemesis(const HistoryTable& history) {
   return Reader(history).read();
+}
+
+std::vector<FaultTime> fault_times(const HistoryTable& history) {
+  std::vector<FaultLines> faults = read_nemesis(history).faults;
+  std::erase_if(faults, [](const FaultLines& fault) { return fault.never; });
+  std::ranges::stable_sort(faults, {}, &FaultLines::start);
+  return {faults.begin(), faults.end()};
 }
 
 std::vector<Calm> calms(const HistoryTable& history, const std::vector<FaultTime>& faults) {

@@ -30,6 +30,22 @@ struct FaultTime {
 /// In the order of `start`. Those that nobody was asked for in the end are left out.
 [[nodiscard]] std::vector<FaultTime> fault_times(const HistoryTable& history);
 
+/// A fault with the positions of all its lines, for readers of what those lines say.
+struct FaultLines : FaultTime {
+  bool never = false;  ///< nothing was done
+  bool outlasts_heals = false;
+  std::string stopped_node;
+  std::vector<std::uint32_t> starts = {};  ///< its request and the answer; empty: the nemesis only saw it
+  std::vector<std::uint32_t> stops = {};   ///< the requests to end it, and their answers
+};
+
+struct NemesisLines {
+  std::vector<FaultLines> faults;              ///< in the order of `line`
+  std::optional<std::uint32_t> last_heal;      ///< the last `heal`, `stop` or `stop-KIND`
+  std::optional<std::uint32_t> first_unknown;  ///< the first line that is not known to begin or end a fault
+};
+[[nodiscard]] NemesisLines read_nemesis(const HistoryTable& history);
+
 /// A time in which no fault may have been in force.
 struct Calm {
   std::uint32_t begin = 0;              ///< position of its first event

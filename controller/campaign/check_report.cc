@@ -3,8 +3,8 @@
 #include "common/check.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/stored_run.h"
-#include "controller/report/events.h"
 #include "controller/store/store.h"
+#include "controller/timeline/events.h"
 #include "os/files.h"
 
 #include <fmt/format.h>

@@ -6,9 +6,9 @@
 #include "common/byte_text.h"
 #include "common/user_text.h"
 #include "controller/env/replica_end.h"
-#include "controller/report/faults.h"
 #include "controller/systems/external/log_checker.h"
 #include "controller/systems/system_under_test.h"
+#include "controller/timeline/faults.h"
 
 #include <algorithm>
 #include <cctype>

@@ -5,11 +5,11 @@
 #include "controller/maelstrom/playback.h"
 #include "controller/player/player.h"
 #include "controller/player/replay.h"
-#include "controller/report/events.h"
-#include "controller/report/wording.h"
 #include "controller/sim/search/shrink.h"
 #include "controller/store/store.h"
 #include "controller/systems/builtin/builtin_system.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 #include "os/files.h"
 
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "controller/campaign/log_lines.h"
-#include "controller/report/encode.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -6,11 +6,10 @@
 #include "common/user_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/report/anomaly_words.h"
-#include "controller/report/encode.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
-#include "controller/report/wording.h"
 #include "controller/results/verdict_text.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

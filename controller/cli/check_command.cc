@@ -16,13 +16,13 @@
 #include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/learn/check.h"
-#include "controller/report/wording.h"
 #include "controller/results/output_file.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/machine.h"
 #include "controller/store/run_info.h"
 #include "controller/systems/external/commands.h"
 #include "controller/systems/external/program_model.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <sys/resource.h>

@@ -4,8 +4,8 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/cli/terminal.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/encode.h"
 #include "controller/report/round_table.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -10,11 +10,11 @@
 #include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/plan/protocol_rules.h"
-#include "controller/report/fault_effects.h"
 #include "controller/report/node_names.h"
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/store.h"
+#include "controller/timeline/effects.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>

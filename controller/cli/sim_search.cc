@@ -9,10 +9,10 @@
 #include "controller/cli/results.h"
 #include "controller/cli/sim_program.h"
 #include "controller/cli/terminal.h"
-#include "controller/report/encode.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/run_json.h"
 #include "controller/ticks/variation.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -51,7 +51,7 @@ ordeal_library(env_k8s
           k8s/copy/copy_objects.cc k8s/copy/installer.cc k8s/cluster/pod_release.cc k8s/cluster/service_entry.cc
           k8s/api/workloads.cc
   DEPS ordeal::env_core
-  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
+  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
 
 ordeal_library(env_ssh
   HEADERS ssh/link_check.h ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h

@@ -2,7 +2,7 @@
 #include "controller/campaign/make_plan.h"
 #include "controller/env/places.h"
 #include "controller/learn/step.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 #include "os/files.h"
 
 #include <fmt/format.h>

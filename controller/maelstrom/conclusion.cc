@@ -10,11 +10,12 @@
 #include "controller/maelstrom/results.h"
 #include "controller/maelstrom/story.h"
 #include "controller/plan/maelstrom_rules.h"
-#include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -28,12 +29,7 @@
 namespace ordeal::maelstrom {
 namespace {
 
-/// Nil if there is no such member.
-const Value& part_of(const Value& map, std::string_view name) {
-  static const Value nil;
-  const Value* member = map.find(name);
-  return member != nullptr ? *member : nil;
-}
+using report::part_of;
 
 Value validity(Verdict verdict) {
   return verdict == Verdict::kUnknown ? Value(":unknown") : Value(verdict == Verdict::kValid);

@@ -4,9 +4,10 @@
 #include "controller/maelstrom/story.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/report/encode.h"
-#include "controller/report/faults.h"
 #include "controller/sim/trace/storyboard_drawing.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -7,10 +7,10 @@
 #include "controller/maelstrom/carriers.h"
 #include "controller/maelstrom/journal.h"
 #include "controller/plan/maelstrom_rules.h"
-#include "controller/report/faults.h"
 #include "controller/report/headline/subject.h"
-#include "controller/report/wording.h"
 #include "controller/store/store.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,9 +1,9 @@
 #include "controller/player/cues.h"
 
-#include "controller/report/events.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // What a run's history and verdict add to a recording: operations, faults, the violation and the window.
 
 #include "controller/player/recording.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <cstddef>
 #include <functional>

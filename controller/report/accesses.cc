@@ -1,8 +1,7 @@
 #include "controller/report/accesses.h"
 
 #include "checkers/micro_op.h"
-#include "controller/report/encode.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

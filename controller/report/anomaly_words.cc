@@ -1,7 +1,7 @@
 #include "controller/report/anomaly_words.h"
 
 #include "controller/report/headline/named_kind.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,9 +1,9 @@
 #include "controller/report/application_section.h"
 
 #include "controller/report/encode.h"
-#include "controller/report/fault_effects.h"
-#include "controller/report/wording.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/effects.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -2,8 +2,8 @@
 
 #include "checkers/simple/stall_times.h"
 #include "controller/report/sections.h"
-#include "controller/report/wording.h"
 #include "controller/run/footprints.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "controller/report/digest.h"
 
 #include "checkers/final_reads.h"
-#include "controller/report/events.h"
+#include "controller/timeline/events.h"
 
 #include <algorithm>
 #include <map>

@@ -36,15 +36,6 @@ std::string shell_word(std::string_view bytes) {
   return "'" + replace_all(std::string(bytes), "'", "'\\''") + "'";
 }
 
-std::string clip(std::string_view utf8, std::size_t characters) {
-  std::size_t seen = 0;
-  for (std::size_t i = 0; i < utf8.size(); ++i) {
-    const bool starts = (static_cast<unsigned char>(utf8[i]) & 0xC0U) != 0x80U;
-    if (starts && seen++ == characters) return std::string(utf8.substr(0, i)) + "…";
-  }
-  return std::string(utf8);
-}
-
 std::string table_cell(std::string_view label, std::string_view html) {
   return fmt::format(R"(<td data-label="{}">{}</td>)", label, html.empty() ? "–" : html);
 }

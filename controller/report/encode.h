@@ -17,8 +17,6 @@ using svg::escape_html;
 /// One word of a POSIX shell command, quoted when it needs it.
 [[nodiscard]] std::string shell_word(std::string_view bytes);
 [[nodiscard]] std::string command_words(const std::vector<std::string>& words);
-/// The first `characters` characters of valid UTF-8, with an ellipsis when something was left out.
-[[nodiscard]] std::string clip(std::string_view utf8, std::size_t characters);
 /// A cell of a table's row: `html` as it is, a dash when there is nothing; the label heads it on narrow
 /// screens.
 [[nodiscard]] std::string table_cell(std::string_view label, std::string_view html);

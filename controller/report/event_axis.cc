@@ -1,7 +1,7 @@
 #include "controller/report/event_axis.h"
 
-#include "controller/report/wording.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

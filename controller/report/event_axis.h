@@ -3,7 +3,7 @@
 // factors of a thousand, and what matters is what came before what. Pure geometry, in pixels, and the SVG of
 // what lies behind the operations: times, and the faults that were in force.
 
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <cstdint>
 #include <optional>

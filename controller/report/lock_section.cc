@@ -1,8 +1,8 @@
 #include "controller/report/lock_section.h"
 
 #include "checkers/simple/lock_holds.h"
-#include "controller/report/wording.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

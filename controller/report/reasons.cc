@@ -1,7 +1,7 @@
 #include "controller/report/reasons.h"
 
 #include "controller/report/encode.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 #include "controller/report/replicas.h"
 
 #include "controller/report/encode.h"
-#include "controller/report/events.h"
-#include "controller/report/wording.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,6 @@
 #include "controller/report/anomaly_sections.h"
 #include "controller/report/application_section.h"
 #include "controller/report/assets.h"
-#include "controller/report/events.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/health/disagreements.h"
@@ -17,6 +16,7 @@
 #include "controller/report/sections.h"
 #include "controller/report/sides.h"
 #include "controller/report/violation.h"
+#include "controller/timeline/events.h"
 
 #include <fmt/format.h>
 

@@ -2,12 +2,12 @@
 
 #include "checkers/formats/json_text.h"
 #include "controller/report/accesses.h"
-#include "controller/report/events.h"
 #include "controller/report/node_names.h"
 #include "controller/report/pack.h"
 #include "controller/report/reasons.h"
-#include "controller/report/wording.h"
 #include "controller/store/document.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <boost/json.hpp>
 

@@ -3,7 +3,7 @@
 // of distinct texts (pack.h), so that a million of them stay small and load fast.
 
 #include "controller/report/digest.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <optional>
 #include <set>

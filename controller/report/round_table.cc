@@ -2,7 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/report/headline/named_kind.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

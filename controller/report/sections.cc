@@ -2,11 +2,11 @@
 
 #include "checkers/simple/outages.h"
 #include "controller/report/encode.h"
-#include "controller/report/fault_effects.h"
 #include "controller/report/reasons.h"
-#include "controller/report/wording.h"
 #include "controller/store/store.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/effects.h"
+#include "controller/timeline/wording.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>

@@ -3,9 +3,9 @@
 // pictures show.
 
 #include "controller/report/digest.h"
-#include "controller/report/faults.h"
 #include "controller/report/page.h"
 #include "controller/report/report.h"
+#include "controller/timeline/faults.h"
 
 #include <string>
 #include <vector>

@@ -2,9 +2,9 @@
 
 #include "checkers/final_reads.h"
 #include "controller/report/encode.h"
-#include "controller/report/events.h"
-#include "controller/report/faults.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -1,10 +1,10 @@
 #include "controller/report/transaction_figure.h"
 
 #include "controller/report/encode.h"
-#include "controller/report/events.h"
 #include "controller/report/transaction_layout.h"
-#include "controller/report/wording.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

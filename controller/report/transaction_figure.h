@@ -3,7 +3,7 @@
 // in time, and an arrow for each dependency.
 
 #include "checkers/checker.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <string>
 #include <vector>

@@ -1,10 +1,9 @@
 #include "controller/report/transaction_story.h"
 
 #include "controller/report/accesses.h"
-#include "controller/report/encode.h"
-#include "controller/report/events.h"
 #include "controller/report/headline/subject.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "controller/report/headline/situation.h"
 #include "controller/report/health/health_section.h"
 #include "controller/report/sections.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

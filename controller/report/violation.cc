@@ -1,13 +1,13 @@
 #include "controller/report/violation.h"
 
 #include "controller/report/encode.h"
-#include "controller/report/events.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/sections.h"
 #include "controller/report/transaction_figure.h"
 #include "controller/report/transaction_story.h"
 #include "controller/report/violation_layout.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 // whose dependencies go round in a circle (transaction_figure.h); and operations that show it by themselves.
 
 #include "checkers/checker.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <set>
 #include <string>

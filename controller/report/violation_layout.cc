@@ -1,8 +1,7 @@
 #include "controller/report/violation_layout.h"
 
-#include "controller/report/encode.h"
-#include "controller/report/events.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

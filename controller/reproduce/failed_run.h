@@ -3,7 +3,7 @@
 
 #include "controller/campaign/result.h"
 #include "controller/plan/plan.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <filesystem>
 #include <map>

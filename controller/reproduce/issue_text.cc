@@ -5,8 +5,8 @@
 #include "common/user_text.h"
 #include "controller/report/encode.h"
 #include "controller/report/node_names.h"
-#include "controller/report/wording.h"
 #include "controller/reproduce/redactor.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

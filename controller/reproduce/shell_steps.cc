@@ -9,9 +9,9 @@
 #include "controller/report/encode.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
-#include "controller/report/wording.h"
 #include "controller/reproduce/redactor.h"
 #include "controller/systems/external/node_task.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

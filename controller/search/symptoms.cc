@@ -1,9 +1,9 @@
 #include "controller/search/symptoms.h"
 
 #include "checkers/simple/fault_times.h"
-#include "controller/report/faults.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/node_names.h"
+#include "controller/timeline/faults.h"
 
 #include <fmt/format.h>
 

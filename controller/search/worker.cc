@@ -6,9 +6,9 @@
 #include "common/message_fault.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/log_lines.h"
-#include "controller/report/fault_effects.h"
 #include "controller/search/symptoms.h"
 #include "controller/store/document.h"
+#include "controller/timeline/effects.h"
 #include "controller/verdict/decide.h"
 #include "os/clocks.h"
 

@@ -2,8 +2,8 @@
 
 #include "common/text_parts.h"
 #include "controller/report/encode.h"
-#include "controller/report/wording.h"
 #include "controller/store/live.h"
+#include "controller/timeline/wording.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>

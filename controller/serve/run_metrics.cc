@@ -2,9 +2,9 @@
 
 #include "checkers/formats/jsonl.h"
 #include "common/byte_text.h"
-#include "controller/report/faults.h"
 #include "controller/serve/browse.h"
 #include "controller/store/live.h"
+#include "controller/timeline/faults.h"
 #include "os/fd.h"
 #include "os/files.h"
 

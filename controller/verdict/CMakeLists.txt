@@ -3,4 +3,4 @@ ordeal_library(verdict
   SOURCES assertions.cc command_doubts.cc commands.cc decide.cc drain.cc expectations.cc health.cc hidden_outages.cc idle_faults.cc live_finding.cc lost_writes.cc
           missing_evidence.cc outages.cc own_limits.cc replicas.cc stored_verdict.cc unchecked.cc anomaly_times.cc busy_machine.cc rounds.cc shares.cc
           planned_changes.cc platform_ends.cc
-  DEPS ordeal::fault_records ordeal::run)
+  DEPS ordeal::run ordeal::store ordeal::timeline)

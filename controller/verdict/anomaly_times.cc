@@ -10,11 +10,11 @@
 #include "checkers/simple/probe_times.h"
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
-#include "controller/report/events.h"
 #include "controller/run/command_terms.h"
 #include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
+#include "controller/timeline/events.h"
 #include "controller/verdict/assertions.h"
 #include "controller/verdict/rounds.h"
 

@@ -6,7 +6,7 @@
 #include "common/byte_text.h"
 #include "common/duration.h"
 #include "common/user_text.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 #include "controller/verdict/command_doubts.h"
 
 #include <fmt/format.h>

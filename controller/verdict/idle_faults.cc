@@ -4,8 +4,8 @@
 #include "controller/plan/expectations.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/fault_effects.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/effects.h"
+#include "controller/timeline/wording.h"
 #include "controller/verdict/rules.h"
 
 #include <fmt/format.h>

@@ -2,8 +2,8 @@
 
 #include "checkers/detail_members.h"
 #include "checkers/shown_at.h"
-#include "controller/report/fault_effects.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/effects.h"
+#include "controller/timeline/wording.h"
 #include "controller/verdict/rules.h"
 
 #include <fmt/format.h>

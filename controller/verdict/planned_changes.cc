@@ -6,7 +6,7 @@
 #include "checkers/simple/stall_times.h"
 #include "common/op_errors.h"
 #include "common/user_text.h"
-#include "controller/report/events.h"
+#include "controller/timeline/events.h"
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>
@@ -21,15 +21,6 @@ namespace {
 constexpr const char* kChangesChecker = "changes";
 /// After a heal, errors are still the fault's for this long.
 constexpr Duration kAftermath = seconds(10);
-
-bool says(const Value& measured, std::string_view name) {
-  const Value* flag = measured.find(name);
-  return flag != nullptr && *flag == Value(true);
-}
-
-Duration milliseconds_in(const Value& measured, std::string_view name) {
-  return milliseconds(detail_number(measured, name));
-}
 
 /// The requests of the load, without those that failed for a reason of Ordeal's own.
 struct LoadRequest {
@@ -85,30 +76,27 @@ struct ErrorCounts {
 /// The setting that usually causes a loss which began this long after the change did.
 std::string hint_for_loss(const FaultRecord& change, Duration first) {
   constexpr Duration kWarmUp = seconds(2);
-  const Value& measured = change.measured_after;
+  const ChangeRecord& measured = *change.change;
   const bool is_upgrade = change.traits().kind == FaultKind::kUpgrade;
-  const std::span<const Value> joined = detail_list(measured, "ready_ms");
-  const auto since = [&](const Value& time) {
-    return first - milliseconds(time.as_int() ? *time.as_int() : 0);
-  };
+  const std::vector<std::int64_t>& joined = measured.ready_ms;
+  const auto since = [&](std::int64_t time) { return first - milliseconds(time); };
   // A request may have been sent just before what it met.
   const bool is_before_new_pods = joined.empty() || since(joined.front()) < seconds(-1);
-  if (is_upgrade && says(measured, "hooks") && is_before_new_pods)
+  if (is_upgrade && measured.hooks && is_before_new_pods)
     return "a hook that changes what the old pods still use, such as a migration that renames a column";
-  if (milliseconds_in(measured, "away_ms") > Duration())
+  if (milliseconds(measured.away_ms) > Duration())
     return change.traits().kind == FaultKind::kEvict
                ? "a missing PodDisruptionBudget or a single replica, which leaves no pod ready"
                : "a `strategy` or a number of replicas that leaves no pod ready";
-  if (!says(measured, "pre_stop"))
+  if (!measured.pre_stop)
     return "a missing `preStop`. A pod gets requests for a moment after it is told to stop, so it must wait, "
            "as with `lifecycle: {preStop: {sleep: {seconds: 5}}}`";
-  const auto is_fresh = [&](const Value& time) {
+  const auto is_fresh = [&](std::int64_t time) {
     return seconds(-1) <= since(time) && since(time) < kWarmUp;
   };
   if (std::ranges::any_of(joined, is_fresh))
-    return says(measured, "readiness")
-               ? "a `readinessProbe` that passes before the pod can serve"
-               : "a missing `readinessProbe`, so a new pod gets requests before it serves";
+    return measured.readiness ? "a `readinessProbe` that passes before the pod can serve"
+                              : "a missing `readinessProbe`, so a new pod gets requests before it serves";
   return "a `preStop` or a `terminationGracePeriodSeconds` that is shorter than the requests, or a sidecar "
          "that stops before the main container";
 }
@@ -119,34 +107,33 @@ class ChangeJudge {
       : facts_(facts), decision_(decision), end_(report::last_time(facts.history)) {}
 
   void judge(const FaultRecord& change) {
-    const Value& measured = change.measured_after;
-    const std::string outcome = detail_text(measured, "outcome");
-    const std::string what = fmt::format("the {} of {}", outcome_noun(change),
-                                         terminal_text(detail_text(measured, "workloads"), 200));
+    const ChangeRecord& measured = *change.change;
+    const std::string what =
+        fmt::format("the {} of {}", outcome_noun(change), terminal_text(measured.workloads, 200));
     ++changes_;
-    if (outcome != "ended") judge_end(change, outcome, what);
-    if (outcome == "ended" && says(measured, "no_workload")) {
+    if (measured.outcome != "ended") judge_end(change, measured.outcome, what);
+    if (measured.outcome == "ended" && measured.no_workload) {
       const std::string why = "the upgrade changed no workload. Check the names of its values";
-      if (!says(measured, "hooks")) return void(decision_.vacuous.emplace_back("change-unfinished", why));
+      if (!measured.hooks) return void(decision_.vacuous.emplace_back("change-unfinished", why));
       decision_.unchecked.push_back({"change-requests", "the replacement of pods, because " + why});
     }
-    if (const Duration away = milliseconds_in(measured, "away_ms"); away > Duration())
+    if (const Duration away = milliseconds(measured.away_ms); away > Duration())
       absences_.push_back(fmt::format("{} left no pod ready for {:.1f}s", what, away.seconds()));
-    const bool is_owed = facts_.plan.expect_lossless.value_or(says(measured, "lossless"));
-    if (is_owed && says(measured, "without_service"))
+    const bool is_owed = facts_.plan.expect_lossless.value_or(measured.lossless);
+    if (is_owed && measured.without_service)
       return decision_.unchecked.push_back(
           {"change-requests", "the requests during " + what + ", because no Service is known to lead there"});
-    if (!facts_.plan.expect_lossless && says(measured, "mixed"))
+    if (!facts_.plan.expect_lossless && measured.mixed)
       decision_.unchecked.push_back(
           {"change-requests",
            fmt::format("the requests during {}, because not all are rolling Deployments with several "
                        "replicas. To count them, add `expect: {{lossless: true}}`",
                        what)});
     // Until its hooks have finished, an upgrade has stopped no pod.
-    const bool only_hooks = !is_owed && !facts_.plan.expect_lossless && says(measured, "hooks");
+    const bool only_hooks = !is_owed && !facts_.plan.expect_lossless && measured.hooks;
     if (is_owed || only_hooks)
-      judge_requests(
-          change, only_hooks ? change.asked + milliseconds_in(measured, "hooks_ms") : change.to(end_), what);
+      judge_requests(change, only_hooks ? change.asked + milliseconds(measured.hooks_ms) : change.to(end_),
+                     what);
   }
 
   void conclude() && {
@@ -172,7 +159,7 @@ class ChangeJudge {
   [[nodiscard]] bool meets_other_fault(Duration from, Duration to) const {
     const report::PhaseSpan* load = load_phase(facts_.info);
     return std::ranges::any_of(facts_.faults, [&](const FaultRecord& other) {
-      const bool is_lossless = other.traits().is_change() && says(other.measured_after, "lossless");
+      const bool is_lossless = other.change && other.change->lossless;
       return !is_lossless && other.id != current_ && !other.skipped && !other.declined &&
              (load == nullptr || other.asked >= load->from) && other.asked < to && other.to(end_) > from;
     });
@@ -181,12 +168,12 @@ class ChangeJudge {
   void judge_end(const FaultRecord& change, const std::string& outcome, const std::string& what) {
     ++unended_;
     current_ = change.id;
-    const Value& measured = change.measured_after;
+    const ChangeRecord& measured = *change.change;
     const bool is_blocked = outcome == "blocked";
     const std::string text =
         fmt::format("{} {}: {}", what, is_blocked ? "is blocked for good" : "did not end",
-                    terminal_text(detail_text(measured, "problem"), 400));
-    if (is_blocked && says(measured, "of_operator"))
+                    terminal_text(measured.problem, 400));
+    if (is_blocked && measured.of_operator)
       return decision_.unchecked.push_back(
           {"change-end", "whether its operator moves a pod off a drained machine, since " + text});
     if (!is_blocked && (outcome != "stuck" || meets_other_fault(change.asked, change.to(end_))))
@@ -202,7 +189,7 @@ class ChangeJudge {
         std::move(witness),
         is_blocked ? "a PodDisruptionBudget whose `minAvailable` equals the replicas, or whose "
                      "`maxUnavailable` is 0. It blocks every drain of the pod's machine"
-        : says(measured, "hook_failed")
+        : measured.hook_failed
             ? "a hook that fails on the data of the first release"
             : "a `readinessProbe` that new pods never pass, or an affinity that leaves them no machine",
         finding_);
@@ -328,9 +315,7 @@ void add_hinted(Witness witness, const std::string& hint, Finding& finding) {
 void judge_changes(const RoundFacts& facts, Decision& decision) {
   std::optional<ChangeJudge> judge;
   for (const FaultRecord& fault : facts.faults) {
-    // A system's own fault of such a name measures no outcome.
-    if (!fault.traits().is_change() || !fault.began || fault.measured_after.find("outcome") == nullptr)
-      continue;
+    if (!fault.change || !fault.began) continue;
     if (!judge) judge.emplace(facts, decision);
     judge->judge(fault);
   }

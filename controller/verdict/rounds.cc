@@ -8,12 +8,12 @@
 #include "checkers/simple/stall_times.h"
 #include "common/byte_text.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/events.h"
-#include "controller/report/fault_effects.h"
 #include "controller/run/backlog.h"
 #include "controller/run/command_terms.h"
 #include "controller/run/health_watch.h"
 #include "controller/run/served_share.h"
+#include "controller/timeline/effects.h"
+#include "controller/timeline/events.h"
 
 #include <fmt/format.h>
 

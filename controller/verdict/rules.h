@@ -1,7 +1,7 @@
 #pragma once
 // The rules that `decide` applies, by file. The simulator also uses some of them for each seed of a sweep.
 
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 #include "controller/verdict/decide.h"
 
 namespace ordeal::verdict {

@@ -5,8 +5,8 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
-#include "controller/report/events.h"
 #include "controller/run/served_share.h"
+#include "controller/timeline/events.h"
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>

@@ -4,9 +4,9 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/events.h"
-#include "controller/report/fault_effects.h"
 #include "controller/run/parts.h"
+#include "controller/timeline/effects.h"
+#include "controller/timeline/events.h"
 #include "controller/verdict/rules.h"
 
 #include <fmt/format.h>

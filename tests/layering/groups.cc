@@ -34,6 +34,7 @@ constexpr std::array kMembers = {
     Member{"controller/plan", Group::kEngine},
     Member{"controller/run", Group::kEngine},
     Member{"controller/statistics", Group::kEngine},
+    Member{"controller/timeline", Group::kEngine},
     Member{"controller/verdict", Group::kEngine},
     Member{"controller/env", Group::kEnvironment},
     Member{"controller/sim", Group::kEnvironment},

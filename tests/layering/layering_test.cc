@@ -117,6 +117,15 @@ TEST(Rules, RefusesFolderThatTheTableForbids) {
               IsEmpty());
 }
 
+TEST(Rules, RefusesTheReportInTheVerdictAndTheTimeline) {
+  for (const SourceFile& row : table_as_files()) {
+    if (row.path != "controller/verdict" && row.path != "controller/timeline") continue;
+    EXPECT_THAT(row.text, ::testing::Not(HasSubstr("controller/report")));
+  }
+  EXPECT_THAT(check_includes({"controller/verdict/x.cc", "#include \"controller/report/encode.h\"\n"}),
+              ElementsAre(HasSubstr("may not include")));
+}
+
 TEST(Rules, AllowsTheFilesOfAFolderWithoutItsSubfolders) {
   const std::string path = "controller/env/k8s/job/job.cc";
   EXPECT_THAT(check_includes({path, "#include \"controller/env/cluster.h\"\n"}), IsEmpty());

@@ -1,6 +1,6 @@
 // Faults towards a dependency or the clients. Agents finds the addresses behind `to` when the fault begins,
 // and the agents get only those. No probe can travel there, so the proof of such a fault is the count of the
-// system's own packets that it met (controller/report/fault_effects.h).
+// system's own packets that it met (controller/timeline/effects.h).
 
 #include "controller/env/faults/agents.h"
 #include "controller/env/wire/own_address.h"

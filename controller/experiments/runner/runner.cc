@@ -3,9 +3,9 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/words.h"
-#include "controller/report/faults.h"
-#include "controller/report/wording.h"
 #include "controller/store/machine.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>

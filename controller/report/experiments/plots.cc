@@ -5,6 +5,7 @@
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

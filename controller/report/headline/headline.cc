@@ -2,8 +2,6 @@
 
 #include "checkers/detail_members.h"
 #include "common/text_parts.h"
-#include "controller/report/encode.h"
-#include "controller/report/faults.h"
 #include "controller/report/headline/lock_tale.h"
 #include "controller/report/headline/loss_tale.h"
 #include "controller/report/headline/named_kind.h"
@@ -12,7 +10,8 @@
 #include "controller/report/headline/register_tale.h"
 #include "controller/report/headline/situation.h"
 #include "controller/report/headline/subject.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 
@@ -288,11 +287,14 @@ class Writer {
       const std::string others = situation_.others(tale.told, *headline_.time);
       if (!others.empty()) add_sentence(text, "At that time, " + others);
       const bool calm = !faults_.empty() && situation_.calm(*headline_.time);
-      if (calm)
-        add_sentence(
-            text, was_open_during_fault() ? "An operation was open during a fault" : "No fault was active");
+      // Without probes, the tale itself names no fault.
+      const bool is_untold = others.empty() && std::ranges::all_of(faults_, &FaultRecord::is_possible);
+      const bool was_open = (calm || is_untold) && was_open_during_fault();
+      if (calm || was_open)
+        add_sentence(text, was_open ? "An operation was open during a fault" : "No fault was active");
       // What is said of the faults of that moment reads as the cause, which may as well lie earlier.
-      const bool suggests_cause = !tale.explains && (calm || !others.empty() || !tale.told.empty());
+      const bool suggests_cause =
+          !tale.explains && (calm || is_untold || !others.empty() || !tale.told.empty());
       if (const std::string earlier = situation_.earlier(*headline_.time);
           (suggests_cause || names_earlier_faults) && !earlier.empty())
         add_sentence(text, earlier);

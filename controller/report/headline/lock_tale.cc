@@ -2,7 +2,7 @@
 
 #include "checkers/simple/lock_holds.h"
 #include "controller/report/headline/situation.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

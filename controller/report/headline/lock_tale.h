@@ -3,7 +3,7 @@
 // meanwhile, and what would have helped.
 
 #include "checkers/checker.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <optional>
 #include <string>

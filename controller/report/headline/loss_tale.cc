@@ -2,10 +2,9 @@
 
 #include "checkers/final_reads.h"
 #include "checkers/transactions/list_history.h"
-#include "controller/report/encode.h"
 #include "controller/report/headline/situation.h"
 #include "controller/report/headline/subject.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 
@@ -172,7 +171,9 @@ LossFaults faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t 
   std::vector<const FaultRecord*> active;
   std::vector<const FaultRecord*> others;
   for (const FaultRecord& fault : faults) {
-    if (fault.began && fault.from() <= missed) (is_proven(fault, known) ? active : others).push_back(&fault);
+    const bool is_possible = fault.is_possible && fault.from() <= known && known <= fault.to(known);
+    if (fault.may_have_begun() && fault.from() <= missed)
+      (is_possible || is_proven(fault, known) ? active : others).push_back(&fault);
   }
   LossFaults told;
   if (active.empty() && others.size() == 1 && others.front()->from() > known) {
@@ -180,9 +181,7 @@ LossFaults faults_at_loss(const std::vector<FaultRecord>& faults, std::uint32_t 
                               list_faults(others, nodes));
     return told;
   }
-  if (!active.empty())
-    told.clause = fmt::format(", during {} ({})", active.size() == 1 ? "a fault" : "faults",
-                              list_faults(active, nodes));
+  if (!active.empty()) told.clause = ", " + during_faults(active, nodes);
   if (!others.empty())
     told.sentence = ". " + tell_faults(others, nodes, active.empty() ? "" : "other ", " before that read");
   return told;

@@ -3,7 +3,7 @@
 // acknowledged, under which faults, and from which read on it is gone.
 
 #include "checkers/checker.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,7 @@
 #include "controller/report/headline/outage_tale.h"
 
-#include "controller/report/encode.h"
 #include "controller/report/headline/situation.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 
@@ -14,7 +13,7 @@ namespace {
 std::vector<const FaultRecord*> faults_until(const std::vector<FaultRecord>& faults, Duration at) {
   std::vector<const FaultRecord*> before;
   for (const FaultRecord& fault : faults) {
-    if (fault.began && fault.asked <= at) before.push_back(&fault);
+    if (fault.may_have_begun() && fault.asked <= at) before.push_back(&fault);
   }
   return before;
 }
@@ -39,8 +38,7 @@ std::string fault_before_crash(const std::vector<FaultRecord>& faults, std::uint
   }
   if (active.empty())
     return fmt::format("{} after {}", length_words(at - healed), last_fault_words(over, nodes));
-  return fmt::format("during {} ({}){}", active.size() == 1 ? "a fault" : "faults",
-                     list_faults(active, nodes),
+  return fmt::format("{}{}", during_faults(active, nodes),
                      over.empty() ? "" : ". " + tell_faults(over, nodes, "earlier "));
 }
 
@@ -56,7 +54,7 @@ OutageTale tell_crash(const Crash& crash, const std::vector<FaultRecord>& faults
 /// "after the last fault (kill n4) was over, ", or what stands for it.
 std::string after_fault(const std::vector<FaultRecord>& faults, std::uint32_t nodes, Duration at) {
   std::vector<const FaultRecord*> healed = faults_until(faults, at);
-  std::erase_if(healed, [](const FaultRecord* fault) { return !fault->ended; });
+  std::erase_if(healed, [](const FaultRecord* fault) { return !fault->ended && !fault->stop_answered; });
   if (healed.empty()) return "although no fault was active, ";
   return fmt::format("after {} was healed, ", last_fault_words(healed, nodes));
 }

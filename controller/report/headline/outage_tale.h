@@ -3,7 +3,7 @@
 // crashed.
 
 #include "checkers/simple/outages.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,6 @@
 #include "controller/report/headline/register_tale.h"
 
-#include "controller/report/encode.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

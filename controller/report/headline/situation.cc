@@ -20,6 +20,11 @@ std::string name_of(const FaultRecord& fault, std::uint32_t nodes) {
   return printable(fault.kind) + (targets.empty() ? "" : " " + targets);
 }
 
+/// A heal that failed does not show that a fault is gone, even if no probe saw the fault.
+Duration possible_to(const FaultRecord& fault, Duration end) {
+  return fault.heal_error.empty() || fault.ended || fault.stop_answered ? fault.to(end) : end;
+}
+
 }  // namespace
 
 bool is_proven(const FaultRecord& fault, Duration at) {
@@ -28,6 +33,7 @@ bool is_proven(const FaultRecord& fault, Duration at) {
 
 std::string list_faults(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes) {
   constexpr std::size_t kNamedMax = 3;
+  if (std::ranges::count(faults, "fault", &FaultRecord::kind) == std::ssize(faults)) return "of unknown kind";
   std::vector<std::string> words;
   if (faults.size() <= kNamedMax) {
     for (const FaultRecord* fault : faults) words.push_back(name_of(*fault, nodes));
@@ -46,6 +52,12 @@ std::string tell_faults(const std::vector<const FaultRecord*>& faults, std::uint
                      one ? "fault" : "faults", rest, list_faults(faults, nodes));
 }
 
+std::string during_faults(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes) {
+  return fmt::format("{}during {} ({})",
+                     std::ranges::any_of(faults, &FaultRecord::is_possible) ? "possibly " : "",
+                     faults.size() == 1 ? "a fault" : "faults", list_faults(faults, nodes));
+}
+
 std::string short_moment(Duration time) {
   return fmt::format("{:.2f} s", time.seconds());
 }
@@ -62,10 +74,10 @@ std::string Situation::when(Duration time) const {
 }
 
 bool Situation::holds(const FaultRecord& fault, Duration at) const {
-  const Duration to = fault.to(end_);
+  const Duration to = possible_to(fault, end_);
   // A transfer of leadership is over as soon as it is asked for; what lasts to the end does so at the end,
   // too.
-  return fault.began && fault.traits().lasts && fault.from() <= at && (at < to || to == end_);
+  return fault.may_have_begun() && fault.traits().lasts && fault.from() <= at && (at < to || to == end_);
 }
 
 std::string Situation::start_words(const FaultRecord& fault) const {
@@ -100,7 +112,7 @@ std::string Situation::of_node(const FaultRecord& fault, NodeId node) const {
 std::string Situation::condition(NodeId node, Duration at) const {
   for (const FaultRecord& fault : faults_) {
     // Whoever answers while a fault comes was not struck yet.
-    const bool struck = node != kNoNode && holds(fault, at) && fault.proven_from() <= at;
+    const bool struck = node != kNoNode && fault.began && holds(fault, at) && fault.proven_from() <= at;
     const std::string state = struck ? of_node(fault, node) : "";
     if (state.empty()) continue;
     if (is_proven(fault, at)) return fmt::format("{} since {}", state, start_words(fault));
@@ -111,8 +123,8 @@ std::string Situation::condition(NodeId node, Duration at) const {
 
 std::optional<Duration> Situation::cut_off_since(NodeId node, Duration at) const {
   for (const FaultRecord& fault : faults_) {
-    if (fault.traits().cuts_links && fault.remote.empty() && holds(fault, at) && at <= fault.proven_to(at) &&
-        !of_node(fault, node).empty())
+    if (fault.began && fault.traits().cuts_links && fault.remote.empty() && holds(fault, at) &&
+        at <= fault.proven_to(at) && !of_node(fault, node).empty())
       return fault.proven_from();
   }
   return std::nullopt;
@@ -125,7 +137,7 @@ std::string Situation::of_others(const FaultRecord& fault, const std::vector<Nod
   for (const NodeId node : fault.nodes) {
     const std::string state = of_node(fault, node);
     if (state.empty()) continue;
-    if (has(told, node)) return "";  // That sentence has told of this fault.
+    if (fault.began && has(told, node)) return "";  // That sentence has told of this fault.
     struck.push_back(node_name(node));
     states.insert(state);
   }
@@ -135,6 +147,7 @@ std::string Situation::of_others(const FaultRecord& fault, const std::vector<Nod
     return fmt::format("{} was {}{}",
                        fault.kind == "fault" ? "a fault" : "the " + printable(fault.kind) + " fault",
                        proven                     ? "active"
+                       : !fault.began             ? "possibly active"
                        : at < fault.proven_from() ? "being injected"
                                                   : "being healed",
                        targets.empty() ? "" : " (" + targets + ")");
@@ -148,13 +161,16 @@ std::string Situation::others(const std::vector<NodeId>& told, Duration at) cons
   constexpr std::size_t kToldMax = 2;
   std::vector<std::string> texts;
   for (const FaultRecord& fault : faults_) {
-    if (!holds(fault, at)) continue;
+    if (!fault.began || !holds(fault, at)) continue;
     if (std::string text = of_others(fault, told, at); !text.empty()) texts.push_back(std::move(text));
   }
   if (texts.size() > kToldMax) {
     const std::size_t more = texts.size() - kToldMax;
     texts.resize(kToldMax);
     texts.push_back(fmt::format("{} more {} active", more, more == 1 ? "fault was" : "faults were"));
+  }
+  for (const FaultRecord& fault : faults_) {
+    if (!fault.began && holds(fault, at)) texts.push_back(of_others(fault, told, at));
   }
   // Each clause may have an "and" of its own.
   if (texts.size() > 1) texts[texts.size() - 2] += ',';
@@ -164,7 +180,7 @@ std::string Situation::others(const std::vector<NodeId>& told, Duration at) cons
 std::string Situation::earlier(Duration at) const {
   std::vector<const FaultRecord*> over;
   for (const FaultRecord& fault : faults_) {
-    if (fault.began && fault.from() <= at && !holds(fault, at)) over.push_back(&fault);
+    if (fault.may_have_begun() && fault.from() <= at && !holds(fault, at)) over.push_back(&fault);
   }
   return over.empty() ? "" : tell_faults(over, nodes_, "earlier ");
 }
@@ -172,7 +188,7 @@ std::string Situation::earlier(Duration at) const {
 std::string Situation::since(Duration at) const {
   std::vector<const FaultRecord*> later;
   for (const FaultRecord& fault : faults_) {
-    if (fault.began && fault.to(end_) >= at) later.push_back(&fault);
+    if (fault.may_have_begun() && possible_to(fault, end_) >= at) later.push_back(&fault);
   }
   return later.empty() ? "" : tell_faults(later, nodes_, "", " from then on");
 }
@@ -193,14 +209,12 @@ bool Situation::led(NodeId node, Duration at) const {
 
 bool Situation::calm(Duration at) const {
   constexpr Duration kAftermath = seconds(5);
-  return std::ranges::none_of(faults_, [&](const FaultRecord& fault) {
-    return fault.began && fault.from() <= at && fault.to(end_) + kAftermath > at;
-  });
+  return !had_fault(at - kAftermath + nanoseconds(1), at) && !may_have_unlisted_fault(history_, at);
 }
 
 bool Situation::had_fault(Duration from, Duration to) const {
   return std::ranges::any_of(faults_, [&](const FaultRecord& fault) {
-    return fault.began && fault.from() <= to && from <= fault.to(end_);
+    return fault.may_have_begun() && fault.from() <= to && from <= possible_to(fault, end_);
   });
 }
 

@@ -1,8 +1,9 @@
 #pragma once
 // What was broken at a moment of a run, and who led, in words that fit into a sentence.
 
-#include "controller/report/faults.h"
 #include "controller/store/run_info.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/faults.h"
 
 #include <optional>
 #include <string>
@@ -15,11 +16,7 @@ class Situation {
   /// `nodes`: how many there are; 0 when nobody knows. The history, faults and leaders must outlive this.
   Situation(const HistoryTable& history, const std::vector<FaultRecord>& faults,
             const std::vector<LeaderInterval>& leaders, std::uint32_t nodes)
-      : history_(history),
-        faults_(faults),
-        leaders_(leaders),
-        nodes_(nodes),
-        end_(history.empty() ? Duration() : history.time(history.size() - 1)) {}
+      : history_(history), faults_(faults), leaders_(leaders), nodes_(nodes), end_(last_time(history)) {}
 
   /// "at 3.68 s"; without times "before".
   [[nodiscard]] std::string when(Duration time) const;
@@ -69,6 +66,8 @@ class Situation {
 /// "There was 1 earlier fault (kill n1)" for the adjective "earlier ". `rest` follows the noun.
 [[nodiscard]] std::string tell_faults(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes,
                                       std::string_view adjective, std::string_view rest = "");
+/// "during a fault (kill n1)", or "possibly during ..." unless probes saw them all.
+[[nodiscard]] std::string during_faults(const std::vector<const FaultRecord*>& faults, std::uint32_t nodes);
 /// "3.68 s".
 [[nodiscard]] std::string short_moment(Duration time);
 /// "n1", "n1 and n2", "n1, n2 and n3".

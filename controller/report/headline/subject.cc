@@ -1,7 +1,7 @@
 #include "controller/report/headline/subject.h"
 
 #include "checkers/shown_at.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <algorithm>
 #include <limits>

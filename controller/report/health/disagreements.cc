@@ -1,7 +1,7 @@
 #include "controller/report/health/disagreements.h"
 
-#include "controller/report/wording.h"
 #include "controller/store/health_log.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

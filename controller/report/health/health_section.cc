@@ -2,9 +2,9 @@
 
 #include "controller/report/encode.h"
 #include "controller/report/health/disagreements.h"
-#include "controller/report/wording.h"
 #include "controller/store/health_log.h"
 #include "controller/svg/svg.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // Three views of a run on one clock: the health check's, the peers' and the clients'. Pure.
 
 #include "controller/report/digest.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <optional>
 #include <vector>

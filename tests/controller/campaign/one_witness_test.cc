@@ -9,8 +9,8 @@
 #include "controller/player/cues.h"
 #include "controller/report/encode.h"
 #include "controller/report/headline/subject.h"
-#include "controller/report/wording.h"
 #include "controller/store/store.h"
+#include "controller/timeline/wording.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"
 

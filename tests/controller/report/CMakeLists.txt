@@ -7,8 +7,8 @@ ordeal_test(report_transactions_test
   SOURCES transactions_sample.cc transactions_test.cc
   DEPS ordeal::consistency ordeal::report_sample)
 ordeal_test(report_headline_test
-  SOURCES headline/headline_test.cc headline/situation_test.cc
-  DEPS ordeal::consistency ordeal::linearizability ordeal::report ordeal::simple_checkers)
+  SOURCES headline/headline_test.cc headline/jepsen_test.cc headline/situation_test.cc
+  DEPS ordeal::consistency ordeal::formats ordeal::linearizability ordeal::report ordeal::simple_checkers)
 
 # Not a test: reports of made-up runs, to look at.
 add_executable(report_samples EXCLUDE_FROM_ALL sample.cc transactions_sample.cc write_samples.cc)

@@ -1,7 +1,7 @@
 // Reports in a real browser: the scripts run, and what the page shows are the figures of the input. Skipped,
 // and said so, where there is no Chromium.
 
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 #include "os/files.h"
 #include "tests/controller/report/sample.h"
 #include "tests/controller/report/temporary_directory.h"

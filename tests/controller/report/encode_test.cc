@@ -1,7 +1,7 @@
 #include "controller/report/encode.h"
 
 #include "checkers/formats/json_text.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "controller/report/fault_effects.h"
+#include "controller/timeline/effects.h"
 #include "controller/verdict/rules.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include "tests/controller/report/sample.h"
 
@@ -162,7 +162,33 @@ TEST(Faults, OfAnotherToolLastFromStartToStop) {
   ASSERT_EQ(faults.size(), 1U);
   EXPECT_EQ(faults[0].kind, "fault");
   EXPECT_EQ(faults[0].from(), seconds(1));
-  EXPECT_EQ(faults[0].to(seconds(9)), seconds(5));
+  EXPECT_EQ(faults[0].to(seconds(9)), seconds(6));
+  EXPECT_EQ(count_faults(faults), (FaultCounts{1, 0, 0}));
+}
+
+TEST(Faults, KeepAnAnswerThatTheFinalHealOvertook) {
+  const std::vector<FaultRecord> faults =
+      faults_of(History{nemesis(seconds(1), OpType::kInvoke, "start-kill", kill_value(1)),
+                        nemesis(seconds(2), OpType::kInvoke, "heal", {}),
+                        nemesis(seconds(3), OpType::kOk, "start-kill", kill_value(1)),
+                        nemesis(seconds(3), OpType::kInvoke, "stop-kill", kill_value(1)),
+                        nemesis(seconds(4), OpType::kOk, "stop-kill", kill_value(1)),
+                        nemesis(seconds(5), OpType::kOk, "heal", {})});
+  ASSERT_EQ(count_faults(faults), (FaultCounts{1, 1, 1}));
+  EXPECT_EQ(faults[0].to(seconds(9)), seconds(4));
+}
+
+TEST(ChangeRecord, KeepsItsStoredForm) {
+  Value::Map stored{{"outcome", "ended"},       {"workloads", "web"}, {"lossless", false},
+                    {"pre_stop", false},        {"readiness", false}, {"away_ms", 0},
+                    {"ready_ms", Value::List()}};
+  EXPECT_EQ(JsonFields::write(*JsonFields::read<ChangeRecord>(stored)), stored);
+  for (const char* flag : {"mixed", "no_workload", "hooks", "hook_failed", "of_operator", "without_service"})
+    stored[flag] = true;
+  stored["problem"] = "a hook failed";
+  stored["hooks_ms"] = 0;
+  stored["ready_ms"] = Value::List{5, 9};
+  EXPECT_EQ(JsonFields::write(*JsonFields::read<ChangeRecord>(stored)), stored);
 }
 
 TEST(Faults, StrangeValuesAreNoCrash) {

@@ -1,6 +1,6 @@
 #include "controller/report/page.h"
 
-#include "controller/report/events.h"
+#include "controller/timeline/events.h"
 #include "tests/controller/report/sample.h"
 
 #include <gmock/gmock.h>

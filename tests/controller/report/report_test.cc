@@ -6,10 +6,10 @@
 #include "checkers/simple/outages.h"
 #include "common/byte_text.h"
 #include "controller/report/encode.h"
-#include "controller/report/events.h"
-#include "controller/report/faults.h"
-#include "controller/report/wording.h"
 #include "controller/run/replica_log.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/faults.h"
+#include "controller/timeline/wording.h"
 #include "tests/controller/report/sample.h"
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 #include "tests/controller/report/sample.h"
 
 #include "common/prng.h"
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "controller/report/violation.h"
 
 #include "controller/report/violation_layout.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 #include "tests/controller/report/sample.h"
 
 #include <gmock/gmock.h>

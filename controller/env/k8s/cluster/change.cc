@@ -2,6 +2,7 @@
 
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/namespaces.h"
+#include "controller/timeline/records.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -337,27 +338,27 @@ Value::Map PlannedChange::measured() const {
   };
   std::vector<std::string> names;
   for (const auto& entry : workloads_) names.push_back(entry.first.name);
-  Value::Map map{{"outcome", outcome_},
-                 {"workloads", names.empty() ? "the release" : fmt::format("{}", fmt::join(names, ", "))},
-                 {"lossless", all(&WorkloadState::is_lossless)},
-                 {"pre_stop", all(&WorkloadState::has_pre_stop)},
-                 {"readiness", all(&WorkloadState::has_readiness)},
-                 {"away_ms", away_.ms()},
-                 {"ready_ms", ready_ms_}};
-  if (!problem_.empty()) map.emplace("problem", problem_);
   const auto is_lossless = [](const auto& each) { return each.second.is_lossless; };
-  if (std::ranges::any_of(workloads_, is_lossless) && !all(&WorkloadState::is_lossless))
-    map.emplace("mixed", true);
-  if (workloads_.empty()) map.emplace("no_workload", true);
-  if (steps_.ran_hooks) map.emplace("hooks", true);
-  if (steps_.ran_hooks) map.emplace("hooks_ms", (steps_.applied.value_or(observed_) - began_).ms());
-  if (steps_.hook_failed) map.emplace("hook_failed", true);
+  ChangeRecord record{
+      .outcome = outcome_,
+      .problem = problem_,
+      .workloads = names.empty() ? "the release" : fmt::format("{}", fmt::join(names, ", ")),
+      .no_workload = workloads_.empty(),
+      .lossless = all(&WorkloadState::is_lossless),
+      .mixed = std::ranges::any_of(workloads_, is_lossless) && !all(&WorkloadState::is_lossless),
+      .pre_stop = all(&WorkloadState::has_pre_stop),
+      .readiness = all(&WorkloadState::has_readiness),
+      .away_ms = away_.ms(),
+      .ready_ms = ready_ms_,
+      .hooks = steps_.ran_hooks,
+      .hooks_ms = (steps_.applied.value_or(observed_) - began_).ms(),
+      .hook_failed = steps_.hook_failed};
   for (const Release::Node& node : release_.release_nodes()) {
     if (!workloads_.contains(node.workload)) continue;
-    if (node.workload.is_custom()) map.emplace("of_operator", true);
-    if (node.gets_requests && !node.has_service) map.emplace("without_service", true);
+    if (node.workload.is_custom()) record.of_operator = true;
+    if (node.gets_requests && !node.has_service) record.without_service = true;
   }
-  return map;
+  return JsonFields::write(record);
 }
 
 }  // namespace ordeal::env::k8s

@@ -117,9 +117,9 @@ class PlannedChange {
   std::set<std::string> seen_;  ///< each state that each pod was ever in. A new one is progress
   MonotonicTime progressed_ = began_;
   MonotonicTime observed_ = began_;
-  Duration away_;                ///< while some workload had no ready pod
-  Value::List ready_ms_;         ///< when each new pod became ready
-  std::set<std::string> ready_;  ///< the pods that were ready, by uid
+  Duration away_;                       ///< while some workload had no ready pod
+  std::vector<std::int64_t> ready_ms_;  ///< when each new pod became ready
+  std::set<std::string> ready_;         ///< the pods that were ready, by uid
 };
 
 }  // namespace ordeal::env::k8s

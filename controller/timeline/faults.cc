@@ -1,9 +1,10 @@
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include "checkers/detail_members.h"
+#include "checkers/simple/fault_times.h"
 #include "common/ring_words.h"
-#include "controller/report/encode.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -14,23 +15,6 @@
 
 namespace ordeal::report {
 namespace {
-
-constexpr std::string_view kStart = "start";
-constexpr std::string_view kStop = "stop";
-
-/// "partition" of "start-partition" after kStart; "fault" of a bare "start", as Jepsen's oldest nemeses have
-/// it.
-std::optional<std::string> kind_after(std::string_view verb, std::string_view f) {
-  if (f == verb) return "fault";
-  if (!f.starts_with(verb) || f[verb.size()] != '-') return std::nullopt;
-  return std::string(f.substr(verb.size() + 1));
-}
-
-std::string id_of(const Value& value) {
-  const Value* id = value.find("fault");
-  if (id == nullptr) return {};
-  return id->as_string() != nullptr ? *id->as_string() : to_full_text(*id);
-}
 
 NodeId node_of(const Value& value) {
   return value.as_string() == nullptr ? kNoNode : parse_node_name(*value.as_string());
@@ -43,17 +27,11 @@ TimeBounds bounds_of(const Op& op) {
                             : TimeBounds{op.time, op.time};
 }
 
-Value measured_of(const Op& op) {
-  const Value* measured = op.value.find("measured");
-  return measured == nullptr ? Value() : *measured;
-}
-
 /// The pairs of nodes in a member, without its other items. None: it is not a list.
 std::optional<std::vector<Cut>> pairs_in(const Value& owner, std::string_view name) {
-  const Value* member = owner.find(name);
-  if (member == nullptr || member->as_list() == nullptr) return std::nullopt;
+  if (part_of(owner, name).as_list() == nullptr) return std::nullopt;
   std::vector<Cut> pairs;
-  for (const Value& item : *member->as_list()) {
+  for (const Value& item : detail_list(owner, name)) {
     const Value::List* ends = item.as_list();
     if (ends != nullptr && ends->size() == 2) pairs.push_back({node_of((*ends)[0]), node_of((*ends)[1])});
   }
@@ -68,87 +46,67 @@ void read_targets(const Value& value, FaultRecord& fault) {
   }
   if (auto links = pairs_in(value, "links")) fault.links = *std::move(links);
   for (const Value& node : detail_list(value, "nodes")) struck.insert(node_of(node));
-  if (const Value* shape = value.find("shape"); shape != nullptr && shape->as_string() != nullptr)
-    fault.shape = *shape->as_string();
-  if (const Value* to = value.find("to"); to != nullptr && to->as_string() != nullptr)
-    fault.remote = printable(*to->as_string());
+  if (const std::string* shape = part_of(value, "shape").as_string()) fault.shape = *shape;
+  if (const std::string* to = part_of(value, "to").as_string()) fault.remote = printable(*to);
   if (const Value* reject = value.find("reject")) fault.reject = *reject == Value(true);
   if (value.find("place") != nullptr) fault.place = printable(detail_text(value, "place"));
   if (value.find("lasting") != nullptr) fault.lasting = true;
   if (value.find("grace-ns") != nullptr) fault.declares_grace = true;
   if (const Value* node = value.find("node"); node != nullptr) struck.insert(node_of(*node));
-  if (const Value* target = value.find("target"); target != nullptr && *target == Value("clients"))
-    fault.clients = "every client";
-  if (const Value* measured = value.find("measured");
-      measured != nullptr && measured->find("process") != nullptr)
-    fault.clients = "process " + value_words(*measured->find("process"));
+  if (part_of(value, "target") == Value("clients")) fault.clients = "every client";
+  if (const Value* process = part_of(value, "measured").find("process"))
+    fault.clients = "process " + value_words(*process);
   struck.erase(kNoNode);
   if (!struck.empty()) fault.nodes.assign(struck.begin(), struck.end());
 }
 
-/// The latest fault of this id and kind, or of this kind when the line names no id.
-FaultRecord* find_fault(std::vector<FaultRecord>& faults, const std::string& id, std::string_view kind) {
-  for (auto it = faults.rbegin(); it != faults.rend(); ++it) {
-    if (it->kind == kind && (id.empty() || it->id == id)) return &*it;
-  }
-  return nullptr;
+/// Jepsen's oldest nemeses all say `start`. Only the answer tells what they did.
+std::string kind_in_answer(const Value& answer) {
+  const std::string text = to_full_text(answer);
+  const auto says = [&](std::string_view word) { return text.find(word) != std::string::npos; };
+  if (says("isolated") || says("Cut off")) return "partition";
+  return says("killed") ? "kill" : says("paused") ? "pause" : "fault";
 }
 
-void follow_start(const Op& op, const std::string& kind, std::vector<FaultRecord>& faults) {
+void follow_start(const Op& op, FaultRecord& fault) {
+  read_targets(op.value, fault);
   if (op.type == OpType::kInvoke) {
-    FaultRecord fault;
-    fault.id = id_of(op.value).empty() ? fmt::format("{}", faults.size() + 1) : id_of(op.value);
-    fault.kind = kind;
-    fault.asked = op.time;
     fault.is_restart = op.value.find("restart") != nullptr;
     if (const auto event = integer_member(op.value, "event")) fault.event = static_cast<std::size_t>(*event);
-    if (const Value* node = op.value.find("that_node")) fault.that_node = node_of(*node);
-    if (const Value* call = op.value.find("file_call")) fault.call = *call;
-    faults.push_back(std::move(fault));
-    read_targets(op.value, faults.back());
+    fault.that_node = node_of(part_of(op.value, "that_node"));
+    fault.call = part_of(op.value, "file_call");
     return;
   }
-  FaultRecord* fault = find_fault(faults, id_of(op.value), kind);
-  if (fault == nullptr) return;
-  read_targets(op.value, *fault);
-  fault->measured = measured_of(op);
-  fault->probed = op.time;
-  fault->came_back = op.value.find("came_back") != nullptr;
+  if (op.f == "start" && fault.kind == "fault") fault.kind = kind_in_answer(op.value);
+  fault.measured = part_of(op.value, "measured");
+  fault.probed = op.time;
+  fault.came_back = op.value.find("came_back") != nullptr;
   if (op.type == OpType::kOk) {
-    fault->began = bounds_of(op);
+    fault.began = bounds_of(op);
   } else {
-    fault->apply_error = op.error;
-    fault->declined = op.value.find("declined") != nullptr;
-    fault->skipped = op.value.find("skipped") != nullptr;
-    if (fault->skipped) fault->stop_asked = op.time;
+    fault.apply_error = op.error;
+    fault.declined = op.value.find("declined") != nullptr;
+    fault.skipped = op.value.find("skipped") != nullptr;
+    if (fault.skipped) fault.stop_asked = op.time;
   }
 }
 
-void follow_stop(const Op& op, const std::string& kind, std::vector<FaultRecord>& faults) {
-  FaultRecord* fault = find_fault(faults, id_of(op.value), kind);
-  if (fault == nullptr) return;
-  if (op.type == OpType::kInvoke) {
-    fault->stop_asked = op.time;
-    return;
-  }
-  fault->measured_after = measured_of(op);
-  if (const Value* exited = op.value.find("exited")) fault->exited = *exited;
-  if (op.type == OpType::kOk) {
-    fault->ended = bounds_of(op);
-    // The heal of a planned change only waits for it, so the change is active until that is over.
-    if (fault->measured_after.find("outcome") != nullptr && fault->traits().is_change())
-      fault->stop_asked = fault->ended->earliest = fault->ended->latest;
-  } else {
-    fault->heal_error = op.error;
-  }
-}
-
-void follow_heal(const Op& op, std::vector<FaultRecord>& faults) {
-  for (FaultRecord& fault : faults) {
-    if (fault.ended || fault.skipped) continue;
-    if (op.type == OpType::kInvoke && !fault.stop_asked) fault.stop_asked = op.time;
-    if (op.type == OpType::kOk) fault.ended = bounds_of(op);
-  }
+void follow_stop(const Op& op, FaultRecord& fault) {
+  const bool is_heal = op.f == "heal";
+  if (is_heal && (fault.ended || fault.skipped)) return;
+  if (op.type == OpType::kInvoke && !(is_heal && fault.stop_asked)) fault.stop_asked = op.time;
+  if (op.type == OpType::kOk) fault.ended = bounds_of(op);
+  if (op.type == OpType::kInfo && op.error.empty() && fault.is_possible) fault.stop_answered = op.time;
+  if (is_heal || op.type == OpType::kInvoke) return;
+  fault.measured_after = part_of(op.value, "measured");
+  // A system's own fault of such a name measures no outcome.
+  const bool is_change = fault.traits().is_change() && fault.measured_after.find("outcome") != nullptr;
+  fault.change = is_change ? std::optional(*JsonFields::read<ChangeRecord>(*fault.measured_after.as_map()))
+                           : std::nullopt;
+  if (const Value* exited = op.value.find("exited")) fault.exited = *exited;
+  if (op.type != OpType::kOk) fault.heal_error = op.error;
+  // The heal of a planned change only waits for it, so the change is active until that is over.
+  if (op.type == OpType::kOk && fault.change) fault.stop_asked = fault.ended->earliest = fault.ended->latest;
 }
 
 /// The line that reports a downtime may be of any later fault.
@@ -229,6 +187,7 @@ std::string counters_words(const Value::Map& counters) {
 
 Duration FaultRecord::to(Duration history_end) const {
   if (ended) return ended->latest;
+  if (stop_answered) return *stop_answered;
   // Asked for and never seen: nothing says that it outlived the order to stop. Seen and not seen gone: it may
   // last.
   if (!began && stop_asked) return *stop_asked;
@@ -241,16 +200,31 @@ Duration FaultRecord::proven_to(Duration history_end) const {
 
 std::vector<FaultRecord> faults_of(const HistoryTable& history, bool with_restarts) {
   std::vector<FaultRecord> faults;
-  for (std::size_t i = 0; i < history.size(); ++i) {
-    if (history.process(i) != kNemesisProcess) continue;
-    const Op op = history.op(i);
-    if (const auto kind = kind_after(kStart, op.f)) follow_start(op, *kind, faults);
-    if (const auto kind = kind_after(kStop, op.f)) follow_stop(op, *kind, faults);
-    if (op.f == "heal") follow_heal(op, faults);
+  for (const FaultLines& lines : read_nemesis(history).faults) {
+    if (lines.starts.empty()) continue;
+    FaultRecord& fault = faults.emplace_back();
+    fault.id = lines.id.empty() ? fmt::format("{}", faults.size()) : lines.id;
+    fault.kind = lines.kind;
+    fault.asked = history.time(lines.line);
+    for (const std::uint32_t line : lines.starts) follow_start(history.op(line), fault);
+    fault.is_possible = !fault.began && !fault.declined && !lines.never;
+    for (const std::uint32_t line : lines.stops) follow_stop(history.op(line), fault);
   }
   for (const NodeDowntime& down : downtimes_of(history)) add_downtime(down, faults);
   if (!with_restarts) std::erase_if(faults, [](const FaultRecord& fault) { return fault.is_restart; });
   return faults;
+}
+
+bool may_have_unlisted_fault(const HistoryTable& history, Duration at) {
+  const NemesisLines lines = read_nemesis(history);
+  const auto is_past = [&](std::optional<std::uint32_t> line) { return line && history.time(*line) <= at; };
+  // Ordeal numbers its faults, and its other lines are evidence.
+  bool is_foreign = true;
+  for (const FaultLines& fault : lines.faults) {
+    if (fault.starts.empty() && is_past(fault.start) && !is_past(fault.end)) return true;
+    is_foreign = is_foreign && fault.id.empty() && !fault.never;
+  }
+  return is_foreign && is_past(lines.first_unknown);
 }
 
 /// The probe's own count covers only the first moments of the fault.
@@ -289,8 +263,8 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
     return fault.traits().cuts_links ? fmt::format("{} | {}{}", names, fault.remote, manner)
                                      : fmt::format("{} {}→{}", fault.shape, fault.remote, names);
   }
-  if (fault.traits().kind == FaultKind::kUpgrade && fault.measured_after.find("workloads") != nullptr)
-    return "of " + printable(detail_text(fault.measured_after, "workloads"));
+  if (fault.traits().kind == FaultKind::kUpgrade && fault.change)
+    return "of " + printable(fault.change->workloads);
   if (fault.cuts.empty()) {
     std::string text = fault.traits().cuts_links ? "" : fault.shape;
     if (!fault.links.empty()) text += (text.empty() ? "" : " ") + list_links(fault.links);
@@ -314,9 +288,8 @@ std::string describe_measured(const Value& measured) {
   std::string text;
   for (const auto& [name, state] : *nodes) {
     const Value* alive = state.find("alive");
-    const Value* stopped = state.find("stopped");
     if (alive == nullptr || alive->as_bool() == nullptr) return counters_words(*nodes);
-    const bool paused = stopped != nullptr && stopped->as_bool() != nullptr && *stopped->as_bool();
+    const bool paused = part_of(state, "stopped") == Value(true);
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", printable(name),
                         !*alive->as_bool() ? "not running"
                         : paused           ? "stopped"
@@ -354,8 +327,7 @@ std::string describe_damage(const FaultRecord& fault) {
   constexpr std::size_t kFilesNamedMax = 3;
   std::string text;
   for (const auto& [node, counters] : totals_of(fault)) {
-    const Value* files = counters.find("damaged");
-    if (files == nullptr || files->as_list() == nullptr) continue;
+    if (part_of(counters, "damaged").as_list() == nullptr) continue;
     std::vector<std::string> names = detail_texts(counters, "damaged");
     names.resize(std::min(names.size(), kFilesNamedMax));
     for (std::string& name : names) name = printable(name);

@@ -3,7 +3,7 @@
 // mechanism works. Only these totals show that the system met it. A history without them, such as the
 // simulator's, has no effects to show and none that are missing.
 
-#include "controller/report/faults.h"
+#include "controller/timeline/faults.h"
 
 #include <cstdint>
 #include <string>

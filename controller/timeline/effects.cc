@@ -1,8 +1,8 @@
-#include "controller/report/fault_effects.h"
+#include "controller/timeline/effects.h"
 
 #include "checkers/detail_members.h"
 #include "common/byte_text.h"
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
 

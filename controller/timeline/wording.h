@@ -1,6 +1,7 @@
 #pragma once
 // Operations, values and figures in words, for pages. Results are plain text: escape them where they go.
 
+#include "common/byte_text.h"
 #include "common/op.h"
 #include "common/time.h"
 
@@ -11,6 +12,8 @@
 
 namespace ordeal::report {
 
+/// The first `characters` characters of valid UTF-8, with an ellipsis when something was left out.
+[[nodiscard]] std::string clip(std::string_view utf8, std::size_t characters);
 /// A value without the quotes of to_text: `3-7`, `nil`, `[1 2]`; printable, clipped.
 [[nodiscard]] std::string value_words(const Value& value);
 /// "write 3-7", "read → 3-7", "cas 3-7 to 4-1", "read", with "?" or "failed" when not ok. `complete` may be

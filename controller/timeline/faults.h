@@ -6,6 +6,7 @@
 #include "checkers/simple/downtimes.h"
 #include "common/environment.h"
 #include "controller/store/run_info.h"
+#include "controller/timeline/records.h"
 #include "nemesis/faults/traits.h"
 
 #include <optional>
@@ -49,11 +50,16 @@ struct FaultRecord {
   /// Of a fault in a round: its place among the plan's events, and what `that-node` meant from then on.
   std::optional<std::size_t> event = {};
   NodeId that_node = {};
-  Value call = {};          ///< that was held for it
-  Value exited = {};        ///< in a round: the last words of each node that it made exit
-  std::string place = {};   ///< the machine or the zone whose nodes it chose; printable
-  bool is_restart = false;  ///< the examiner's, which the plan did not ask for
+  Value call = {};                          ///< that was held for it
+  Value exited = {};                        ///< in a round: the last words of each node that it made exit
+  std::string place = {};                   ///< the machine or the zone whose nodes it chose; printable
+  bool is_restart = false;                  ///< the examiner's, which the plan did not ask for
+  std::optional<ChangeRecord> change = {};  ///< `measured_after` of a planned change
+  bool is_possible = false;  ///< no probe saw it, but it may have been injected, as all of Jepsen's faults
+  std::optional<Duration> stop_answered =
+      {};  ///< of such a fault: without an error, but also without a probe
 
+  [[nodiscard]] bool may_have_begun() const { return began || is_possible; }
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }
   /// Where the fault may have been in force: as wide as the bounds allow.
@@ -67,6 +73,9 @@ struct FaultRecord {
 
 /// In the order of asking. A verified final heal ends every fault that was not seen gone before.
 [[nodiscard]] std::vector<FaultRecord> faults_of(const HistoryTable& history, bool with_restarts = false);
+/// Whether a fault that `faults_of` does not list may have been active then: a node's end that nobody asked
+/// for, or an action of another tool's nemesis whose name is unknown.
+[[nodiscard]] bool may_have_unlisted_fault(const HistoryTable& history, Duration at);
 [[nodiscard]] FaultCounts count_faults(const std::vector<FaultRecord>& faults);
 
 /// "n1 | n2 n3" when the cuts part the nodes into groups that cannot talk; "ring n1-n3-n5-n2-n4-n1"; else

@@ -1,7 +1,6 @@
-#include "controller/report/wording.h"
+#include "controller/timeline/wording.h"
 
 #include "checkers/micro_op.h"
-#include "controller/report/encode.h"
 
 #include <fmt/format.h>
 
@@ -46,6 +45,15 @@ std::optional<std::string> transaction_words(const Value& steps) {
 }
 
 }  // namespace
+
+std::string clip(std::string_view utf8, std::size_t characters) {
+  std::size_t seen = 0;
+  for (std::size_t i = 0; i < utf8.size(); ++i) {
+    const bool starts = (static_cast<unsigned char>(utf8[i]) & 0xC0U) != 0x80U;
+    if (starts && seen++ == characters) return std::string(utf8.substr(0, i)) + "…";
+  }
+  return std::string(utf8);
+}
 
 std::string value_words(const Value& value) {
   const std::string* text = value.as_string();
