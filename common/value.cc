@@ -146,6 +146,12 @@ const Value* Value::find(std::string_view key) const {
   return it == map->end() ? nullptr : &it->second;
 }
 
+const Value& Value::member(std::string_view key) const {
+  static const Value nil;
+  const Value* found = find(key);
+  return found != nullptr ? *found : nil;
+}
+
 std::string to_text(const Value& value) {
   Printer printer(Length::kShort);
   printer.print(value);

@@ -44,6 +44,8 @@ class Value {
 
   /// The member of a map, or null when this is no map or has no such key.
   [[nodiscard]] const Value* find(std::string_view key) const;
+  /// The same, but nil where `find` gives null.
+  [[nodiscard]] const Value& member(std::string_view key) const;
 
   template <class Visitor>
   decltype(auto) visit(Visitor&& visitor) const {

@@ -38,8 +38,7 @@ std::set<std::string> members_with(const Value& body, std::int64_t element) {
 }
 
 void CarrierSearch::observe(Duration sent, const Value& body) {
-  const Value* type = body.find("type");
-  std::map<std::string, Member>& members = members_[type != nullptr ? *type : Value()];
+  std::map<std::string, Member>& members = members_[body.member("type")];
   for_each_number(body, "", [&](const std::string& path, std::int64_t number) {
     const auto added = added_.find(number);
     if (added == added_.end()) return;

@@ -13,7 +13,6 @@
 #include "controller/report/headline/headline.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
-#include "controller/timeline/events.h"
 #include "controller/timeline/faults.h"
 #include "controller/timeline/wording.h"
 #include "os/files.h"
@@ -28,8 +27,6 @@
 
 namespace ordeal::maelstrom {
 namespace {
-
-using report::part_of;
 
 Value validity(Verdict verdict) {
   return verdict == Verdict::kUnknown ? Value(":unknown") : Value(verdict == Verdict::kValid);
@@ -98,7 +95,7 @@ class Conclusion {
     name_clients();
     Value::Map details = workload_details(plan_.workload.name, history_, input_.findings);
     Value::Map results = {{"workload", workload_results(details)}, {"stats", stats()}, {"net", net()}};
-    Story story = part_of(network_, "failure").is_nil() ? judge_load(results) : judge_failure();
+    Story story = network_.member("failure").is_nil() ? judge_load(results) : judge_failure();
     if (!complaints_.empty()) {
       const std::string all = fmt::format("{}", fmt::join(complaints_, "\n"));
       add(kProtocolFinding, plan_.maelstrom->workload.strict ? Verdict::kInvalid : Verdict::kValid,
@@ -161,8 +158,8 @@ class Conclusion {
       std::int64_t sent = 0;
       std::int64_t received = 0;
       for (const std::string_view side : sides) {
-        sent += detail_number(part_of(network_, side), "sent");
-        received += detail_number(part_of(network_, side), "received");
+        sent += detail_number(network_.member(side), "sent");
+        received += detail_number(network_.member(side), "received");
       }
       Value::Map out = {{"send-count", sent}, {"recv-count", received}, {"msg-count", sent}};
       if (per_op) out["msgs-per-op"] = per_operation(sent);
@@ -185,7 +182,7 @@ class Conclusion {
     for (const auto& [name, member] : details) {
       if (member.as_int() != nullptr) out[name] = member;
     }
-    if (const Value::Map* quantiles = part_of(set->details, "stable-latencies").as_map()) {
+    if (const Value::Map* quantiles = set->details.member("stable-latencies").as_map()) {
       Value::Map in_ms;
       for (const auto& [quantile, ns] : *quantiles) in_ms[quantile] = Duration(*ns.as_int()).ms();
       out["stable-latencies"] = std::move(in_ms);
@@ -201,10 +198,10 @@ class Conclusion {
         fmt::format("operations: {} ({} ok, {} fail, {} info), ok-fraction {:g}", total_.count(), total_.ok,
                     total_.fail, total_.info, per_operation(total_.ok));
     if (kinds.size() > 1) out += fmt::format("\nok by kind: {}", fmt::join(kinds, ", "));
-    const std::int64_t servers = detail_number(part_of(network_, "servers"), "sent");
+    const std::int64_t servers = detail_number(network_.member("servers"), "sent");
     out += fmt::format("\nmessages: {} between servers (msgs-per-op {:.2f}), {} with clients", servers,
-                       per_operation(servers), detail_number(part_of(network_, "clients"), "sent"));
-    if (const Value& ms = part_of(part_of(results, "workload"), "stable-latencies"); !ms.is_nil()) {
+                       per_operation(servers), detail_number(network_.member("clients"), "sent"));
+    if (const Value& ms = results.member("workload").member("stable-latencies"); !ms.is_nil()) {
       out += fmt::format("\nstable-latencies: median {} ms, 95% {} ms, 99% {} ms, maximum {} ms",
                          detail_number(ms, "0.5"), detail_number(ms, "0.95"), detail_number(ms, "0.99"),
                          detail_number(ms, "1"));
@@ -291,7 +288,7 @@ class Conclusion {
     std::string text = explain_miss(history_, operation, plan_);
     if (error_of(history_, operation) != "timeout") return text;
     for (const Value& complaint : detail_list(network_, "complaints")) {
-      if (part_of(complaint, "dropped") == Value(true)) return text + " " + detail_text(complaint, "first");
+      if (complaint.member("dropped") == Value(true)) return text + " " + detail_text(complaint, "first");
     }
     const std::string type = request_of(history_, operation);
     const auto answered = std::ranges::count_if(history_.operations(), [&](const OperationRow& other) {
@@ -307,11 +304,11 @@ class Conclusion {
   }
 
   Story judge_failure() {
-    const Value& failure = part_of(network_, "failure");
+    const Value& failure = network_.member("failure");
     // The checkers saw a run that was broken off, and the run loop was interrupted for it.
     input_.findings.clear();
     evidence().broke_off = true;
-    const bool of_node = !part_of(failure, "node").is_nil();
+    const bool of_node = !failure.member("node").is_nil();
     std::string text = detail_text(failure, "text");
     if (detail_text(failure, "kind") == "crash") {
       const std::string cause =
@@ -373,7 +370,7 @@ class Conclusion {
     const auto worst_finding = std::ranges::find(input_.findings, Verdict::kInvalid, &Finding::verdict);
     const Finding* invalid = worst_finding == input_.findings.end() ? nullptr : &*worst_finding;
     const Finding* set = find("set-full");
-    const bool doubted = opinion != nullptr && !part_of(opinion->details, "violated").is_nil() &&
+    const bool doubted = opinion != nullptr && !opinion->details.member("violated").is_nil() &&
                          (invalid == nullptr || invalid == opinion);
     std::optional<Story> story;
     if (set != nullptr && (doubted || detail_number(set->details, "lost") > 0))
@@ -428,7 +425,7 @@ class Conclusion {
 
   void judge_marks(const Value& results, Story& story) {
     const MaelstromPlan& options = *plan_.maelstrom;
-    const Value& latencies = part_of(part_of(results, "workload"), "stable-latencies");
+    const Value& latencies = results.member("workload").member("stable-latencies");
     const std::int64_t late_ms = Duration(detail_number(network_, "late_ns")).ms();
     Verdict verdict = Verdict::kValid;
     std::vector<std::string> parts;
@@ -441,7 +438,7 @@ class Conclusion {
       parts.push_back(fmt::format("{} {:.{}f}{} is {}below {}{}", name, figure, unit.empty() ? 2 : 0, unit,
                                   excess < 0 ? "" : "not ", mark, unit));
     };
-    judge("msgs-per-op", per_operation(detail_number(part_of(network_, "servers"), "sent")),
+    judge("msgs-per-op", per_operation(detail_number(network_.member("servers"), "sent")),
           options.max_msgs_per_op, "");
     if (!latencies.is_nil()) {
       judge("median latency", static_cast<double>(detail_number(latencies, "0.5")),

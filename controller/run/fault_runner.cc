@@ -61,10 +61,7 @@ std::vector<NodeId> nodes_in_steps(const FaultSpec& spec) {
 
 /// Whether the node's agent has counted nothing of this name by the time of the heal.
 bool total_is_zero(const EnvironmentResult& heal, NodeId node, const char* counter) {
-  const Value* found = &heal.measured;
-  for (const std::string& member : {std::string("totals"), node_name(node), std::string(counter)})
-    found = found == nullptr ? nullptr : found->find(member);
-  return found != nullptr && *found == Value(0);
+  return heal.measured.member("totals").member(node_name(node)).member(counter) == Value(0);
 }
 
 }  // namespace

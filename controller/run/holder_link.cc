@@ -9,12 +9,6 @@
 namespace ordeal {
 namespace {
 
-/// Nil when the line has none.
-Value field_of(const Value& line, std::string_view name) {
-  const Value* found = line.find(name);
-  return found == nullptr ? Value() : *found;
-}
-
 class HolderLink : public Client {
  public:
   explicit HolderLink(NodeId holder) : holder_(holder) {}
@@ -48,7 +42,7 @@ class HolderLink : public Client {
     const Result<Value> parsed = parse_json(line);
     const Value answer = parsed.ok() ? *parsed : Value();
     ClientOutput output;
-    if (const Value stage = field_of(answer, "stage"); stage.as_int() != nullptr) {
+    if (const Value& stage = answer.member("stage"); stage.as_int() != nullptr) {
       begun_ = true;
       output.stage = static_cast<HolderStage>(*stage.as_int());
       output.timers.push_back({++last_timer_, now.monotonic});
@@ -58,9 +52,9 @@ class HolderLink : public Client {
     if (!type || type == OpType::kInvoke) return give_up(OpType::kInfo, "the holder's answer makes no sense");
     ClientOutcome& outcome = output.outcome.emplace();
     outcome.type = *type;
-    outcome.value = field_of(answer, "value");
+    outcome.value = answer.member("value");
     outcome.error = detail_text(answer, "error");
-    if (const Value extra = field_of(answer, "extra"); extra.as_map() != nullptr)
+    if (const Value& extra = answer.member("extra"); extra.as_map() != nullptr)
       outcome.extra = *extra.as_map();
     return output;
   }
@@ -91,12 +85,12 @@ Result<HolderQuestion> parse_holder_question(std::string_view line) {
   const Result<Value> question = parse_json(line);
   if (!question.ok()) return question.error();
   if (*question == Value(Value::Map())) return HolderQuestion();
-  const Value process = field_of(*question, "process");
-  const Value seed = field_of(*question, "seed");
+  const Value& process = question->member("process");
+  const Value& seed = question->member("seed");
   if (process.as_int() == nullptr || *process.as_int() < 0 || seed.as_int() == nullptr)
     return invalid_argument("an operation needs a process and a seed");
-  Op op = make_op(ProcessId(*process.as_int()), detail_text(*question, "f"), field_of(*question, "key"),
-                  field_of(*question, "value"));
+  Op op = make_op(ProcessId(*process.as_int()), detail_text(*question, "f"), question->member("key"),
+                  question->member("value"));
   return HolderQuestion{std::move(op), static_cast<std::uint64_t>(*seed.as_int())};
 }
 

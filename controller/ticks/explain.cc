@@ -1,5 +1,6 @@
 #include "controller/ticks/explain.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
 #include "controller/player/cues.h"
@@ -28,10 +29,7 @@ std::string words_of(const Value& value) {
 }
 
 std::int64_t integer_in(const Value& map, std::string_view name) {
-  const Value* member = map.find(name);
-  return member != nullptr && member->as_int() != nullptr
-             ? std::clamp<std::int64_t>(*member->as_int(), 0, INT32_MAX)
-             : 0;
+  return std::clamp<std::int64_t>(detail_number(map, name), 0, INT32_MAX);
 }
 
 bool is_log_of_terms(const Value* log) {

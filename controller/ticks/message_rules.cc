@@ -1,5 +1,7 @@
 #include "controller/ticks/message_rules.h"
 
+#include "checkers/detail_members.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,19 +12,8 @@ namespace {
 
 /// None for a number that no log reaches, so that sums cannot overflow.
 std::optional<std::int64_t> number_in(const Value& body, std::string_view name) {
-  const Value* member = body.find(name);
-  const std::int64_t* number = member != nullptr ? member->as_int() : nullptr;
+  const std::int64_t* number = body.member(name).as_int();
   return number != nullptr && *number >= 0 && *number < INT64_MAX / 2 ? std::optional(*number) : std::nullopt;
-}
-
-bool says_yes(const Value& body, std::string_view name) {
-  return body.find(name) != nullptr && *body.find(name) == Value(true);
-}
-
-const Value::List& entries_in(const Value& body) {
-  static const Value::List kNone;
-  const Value* entries = body.find("entries");
-  return entries != nullptr && entries->as_list() != nullptr ? *entries->as_list() : kNone;
 }
 
 bool is_of_leader(const std::string& type) {
@@ -37,7 +28,7 @@ std::optional<Violation> MessageRules::sent(const std::string& from, const std::
   if (!term) return std::nullopt;
   if (is_of_leader(type)) return lead(from, *term, body);
   if (type == "request_vote") return campaign(from, *term, body);
-  if (type == "request_vote_ok" && says_yes(body, "vote_granted")) return vote(from, to, *term);
+  if (type == "request_vote_ok" && body.member("vote_granted") == Value(true)) return vote(from, to, *term);
   if (type == "append_entries_ok") answer(from, to, *term, body);
   return std::nullopt;
 }
@@ -64,7 +55,7 @@ void MessageRules::delivered(const std::string& from, const std::string& to, con
   if (*term > promises_[to].term) promises_[to] = {*term, {}};
   const std::optional<Number> previous = number_in(body, "prev_log_index");
   if (const Value* id = body.find("msg_id"); id != nullptr && previous)
-    requests_[{*term, to, *id}] = *previous + static_cast<Number>(entries_in(body).size());
+    requests_[{*term, to, *id}] = *previous + static_cast<Number>(detail_list(body, "entries").size());
 }
 
 std::optional<Violation> MessageRules::campaign(const std::string& candidate, Number term,
@@ -109,7 +100,7 @@ std::optional<Violation> MessageRules::lead(const std::string& leader, Number te
   std::optional<Number> index = snapshot ? snapshot : number_in(body, "prev_log_index");
   if (!index) return std::nullopt;
   std::vector terms = {number_in(body, snapshot ? "last_included_term" : "prev_log_term")};
-  for (const Value& entry : entries_in(body)) terms.push_back(number_in(entry, "term"));
+  for (const Value& entry : detail_list(body, "entries")) terms.push_back(number_in(entry, "term"));
   for (const std::optional<Number>& entry_term : terms) {
     if (entry_term && reign.log.try_emplace(*index, *entry_term).first->second != *entry_term) {
       return Violation{
@@ -173,7 +164,7 @@ void MessageRules::answer(const std::string& follower, const std::string& leader
     if (earlier < term && reign.leader == leader) requests_.erase({earlier, follower, *id});
   }
   const auto request = requests_.extract({term, follower, *id});
-  if (!request || !says_yes(body, "success")) return;
+  if (!request || body.member("success") != Value(true)) return;
   ++acknowledgements_;
   Reign& reign = reigns_.at(term);
   const Number index = reign.accepted[follower] = std::max(reign.accepted[follower], request.mapped());

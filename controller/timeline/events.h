@@ -26,13 +26,6 @@ struct OperationEvents {
   std::optional<Op> complete;
 };
 
-/// Nil if there is no such member.
-[[nodiscard]] inline const Value& part_of(const Value& map, std::string_view name) {
-  static const Value nil;
-  const Value* member = map.find(name);
-  return member != nullptr ? *member : nil;
-}
-
 /// Zero for an empty history.
 [[nodiscard]] inline Duration last_time(const HistoryTable& history) {
   return history.empty() ? Duration() : history.time(history.size() - 1);

@@ -29,7 +29,7 @@ TimeBounds bounds_of(const Op& op) {
 
 /// The pairs of nodes in a member, without its other items. None: it is not a list.
 std::optional<std::vector<Cut>> pairs_in(const Value& owner, std::string_view name) {
-  if (part_of(owner, name).as_list() == nullptr) return std::nullopt;
+  if (owner.member(name).as_list() == nullptr) return std::nullopt;
   std::vector<Cut> pairs;
   for (const Value& item : detail_list(owner, name)) {
     const Value::List* ends = item.as_list();
@@ -46,15 +46,15 @@ void read_targets(const Value& value, FaultRecord& fault) {
   }
   if (auto links = pairs_in(value, "links")) fault.links = *std::move(links);
   for (const Value& node : detail_list(value, "nodes")) struck.insert(node_of(node));
-  if (const std::string* shape = part_of(value, "shape").as_string()) fault.shape = *shape;
-  if (const std::string* to = part_of(value, "to").as_string()) fault.remote = printable(*to);
+  if (const std::string* shape = value.member("shape").as_string()) fault.shape = *shape;
+  if (const std::string* to = value.member("to").as_string()) fault.remote = printable(*to);
   if (const Value* reject = value.find("reject")) fault.reject = *reject == Value(true);
   if (value.find("place") != nullptr) fault.place = printable(detail_text(value, "place"));
   if (value.find("lasting") != nullptr) fault.lasting = true;
   if (value.find("grace-ns") != nullptr) fault.declares_grace = true;
   if (const Value* node = value.find("node"); node != nullptr) struck.insert(node_of(*node));
-  if (part_of(value, "target") == Value("clients")) fault.clients = "every client";
-  if (const Value* process = part_of(value, "measured").find("process"))
+  if (value.member("target") == Value("clients")) fault.clients = "every client";
+  if (const Value* process = value.member("measured").find("process"))
     fault.clients = "process " + value_words(*process);
   struck.erase(kNoNode);
   if (!struck.empty()) fault.nodes.assign(struck.begin(), struck.end());
@@ -73,12 +73,12 @@ void follow_start(const Op& op, FaultRecord& fault) {
   if (op.type == OpType::kInvoke) {
     fault.is_restart = op.value.find("restart") != nullptr;
     if (const auto event = integer_member(op.value, "event")) fault.event = static_cast<std::size_t>(*event);
-    fault.that_node = node_of(part_of(op.value, "that_node"));
-    fault.call = part_of(op.value, "file_call");
+    fault.that_node = node_of(op.value.member("that_node"));
+    fault.call = op.value.member("file_call");
     return;
   }
   if (op.f == "start" && fault.kind == "fault") fault.kind = kind_in_answer(op.value);
-  fault.measured = part_of(op.value, "measured");
+  fault.measured = op.value.member("measured");
   fault.probed = op.time;
   fault.came_back = op.value.find("came_back") != nullptr;
   if (op.type == OpType::kOk) {
@@ -98,7 +98,7 @@ void follow_stop(const Op& op, FaultRecord& fault) {
   if (op.type == OpType::kOk) fault.ended = bounds_of(op);
   if (op.type == OpType::kInfo && op.error.empty() && fault.is_possible) fault.stop_answered = op.time;
   if (is_heal || op.type == OpType::kInvoke) return;
-  fault.measured_after = part_of(op.value, "measured");
+  fault.measured_after = op.value.member("measured");
   // A system's own fault of such a name measures no outcome.
   const bool is_change = fault.traits().is_change() && fault.measured_after.find("outcome") != nullptr;
   fault.change = is_change ? std::optional(*JsonFields::read<ChangeRecord>(*fault.measured_after.as_map()))
@@ -289,7 +289,7 @@ std::string describe_measured(const Value& measured) {
   for (const auto& [name, state] : *nodes) {
     const Value* alive = state.find("alive");
     if (alive == nullptr || alive->as_bool() == nullptr) return counters_words(*nodes);
-    const bool paused = part_of(state, "stopped") == Value(true);
+    const bool paused = state.member("stopped") == Value(true);
     text += fmt::format("{}{} {}", text.empty() ? "" : ", ", printable(name),
                         !*alive->as_bool() ? "not running"
                         : paused           ? "stopped"
@@ -327,7 +327,7 @@ std::string describe_damage(const FaultRecord& fault) {
   constexpr std::size_t kFilesNamedMax = 3;
   std::string text;
   for (const auto& [node, counters] : totals_of(fault)) {
-    if (part_of(counters, "damaged").as_list() == nullptr) continue;
+    if (counters.member("damaged").as_list() == nullptr) continue;
     std::vector<std::string> names = detail_texts(counters, "damaged");
     names.resize(std::min(names.size(), kFilesNamedMax));
     for (std::string& name : names) name = printable(name);

@@ -58,8 +58,7 @@ void name_unchecked_places(const Footprints& footprints, FindingBuilder& builder
 
 /// For the report: what this write has left at each checked place.
 Value example_of(const Footprints& footprints, std::int64_t number, const char* state, const Value& settled) {
-  const Value* rows = settled.find("rows");
-  const Value* own = rows == nullptr ? nullptr : rows->find(std::to_string(number));
+  const Value* own = settled.member("rows").find(std::to_string(number));
   const Footprints::Counts counts = checked_counts_of(footprints, number);
   return Value::Map{{"mark", footprints.write(number).mark},
                     {"state", state},

@@ -35,8 +35,7 @@ EnvironmentResult failed(const Error& error, MonotonicTime earliest) {
 bool met_no_packet(const Value& totals) {
   const Value::Map* nodes = totals.as_map();
   return nodes != nullptr && std::ranges::all_of(*nodes, [](const auto& node) {
-           const Value* packets = node.second.find("system_packets");
-           return packets != nullptr && *packets == Value(std::int64_t{0});
+           return node.second.member("system_packets") == Value(std::int64_t{0});
          });
 }
 

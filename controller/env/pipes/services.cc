@@ -24,11 +24,6 @@ Value::Map error_body(int code, std::string text) {
   return {{"type", "error"}, {"code", code}, {"text", std::move(text)}};
 }
 
-Value member_of(const Value& body, std::string_view name) {
-  const Value* member = body.find(name);
-  return member == nullptr ? Value() : *member;
-}
-
 Stored lookup(const std::map<std::string, std::string>& store, const std::string& key) {
   const auto entry = store.find(key);
   return entry == store.end() ? Stored() : entry->second;
@@ -36,28 +31,28 @@ Stored lookup(const std::map<std::string, std::string>& store, const std::string
 
 /// What a request does to a key that holds `current`.
 Effect effect_of(const Value& body, const Stored& current, bool may_create) {
-  const Value type = member_of(body, "type");
-  if (type == Value("write")) return {{{"type", "write_ok"}}, print_json(member_of(body, "value"))};
+  const Value& type = body.member("type");
+  if (type == Value("write")) return {{{"type", "write_ok"}}, print_json(body.member("value"))};
   if (type != Value("read") && type != Value("cas"))
     return {error_body(10, "this service supports only read, write and cas")};
-  const Value create = member_of(body, "create_if_not_exists");  // Clojure takes any other value for true.
+  const Value& create = body.member("create_if_not_exists");  // Clojure takes any other value for true.
   const bool creates = may_create && type == Value("cas") && !create.is_nil() && create != Value(false);
   if (!current && !creates) return {error_body(20, "key does not exist")};
   if (type == Value("read")) return {{{"type", "read_ok"}, {"value", parse_json(*current).value()}}};
-  const std::string from = print_json(member_of(body, "from"));
+  const std::string from = print_json(body.member("from"));
   if (current && *current != from)
     return {error_body(22, fmt::format("current value {} is not {}", *current, from))};
-  return {{{"type", "cas_ok"}}, print_json(member_of(body, "to"))};
+  return {{{"type", "cas_ok"}}, print_json(body.member("to"))};
 }
 
 }  // namespace
 
 Value::Map Services::handle(std::string_view service, const std::string& caller, const Value& body) {
   if (service == "lin-tso") {
-    if (member_of(body, "type") != Value("ts")) return error_body(10, "this service supports only ts");
+    if (body.member("type") != Value("ts")) return error_body(10, "this service supports only ts");
     return {{"type", "ts_ok"}, {"ts", timestamp_++}};
   }
-  const std::string key = print_json(member_of(body, "key"));
+  const std::string key = print_json(body.member("key"));
   if (service == "seq-kv") return sequential(caller, key, body);
   if (service == "lww-kv") return last_write_wins(key, body);
   Effect effect = effect_of(body, lookup(linearizable_, key), /*may_create=*/true);

@@ -56,9 +56,7 @@ std::string targets_of(const Value& value) {
       text += " " + (node.as_string() != nullptr ? *node.as_string() : to_text(node));
   }
   for (const char* member : {"cuts", "links"}) {
-    const Value* links = value.find(member);
-    if (links == nullptr || links->as_list() == nullptr) continue;
-    for (const Value& link : *links->as_list()) {
+    for (const Value& link : detail_list(value, member)) {
       const Value::List* ends = link.as_list();
       const bool pair = ends != nullptr && ends->size() == 2 && (*ends)[0].as_string() != nullptr &&
                         (*ends)[1].as_string() != nullptr;

@@ -194,8 +194,7 @@ class HttpCheck {
       for (const Value& back :
            measured == nullptr ? std::span<const Value>() : detail_list(*measured, "returned")) {
         Target* node = node_named(name_in(back.find("node")));
-        const Value* planned = back.find("planned");
-        if (node != nullptr && planned != nullptr && *planned == Value(false)) node->disturbed = true;
+        if (node != nullptr && back.member("planned") == Value(false)) node->disturbed = true;
       }
       if (history_.f_text(i) != "killed") continue;
       const Target* killed = node_named(name_in(value.find("node")));
