@@ -20,7 +20,7 @@ function(ordeal_library name)
     set(scope PUBLIC)
     target_link_libraries(${target} PRIVATE ${ARG_PRIVATE_DEPS})
     ordeal_compile_options(${target})
-    set_property(GLOBAL APPEND PROPERTY ORDEAL_LIBRARIES ${target})
+    set_property(GLOBAL APPEND PROPERTY ORDEAL_TARGETS ${target})
   else()
     add_library(${target} INTERFACE)
     set(scope INTERFACE)
@@ -29,34 +29,6 @@ function(ordeal_library name)
   target_sources(${target} ${scope} FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${ARG_HEADERS})
   target_compile_features(${target} ${scope} cxx_std_20)
   target_link_libraries(${target} ${scope} ${ARG_DEPS})
-  set_target_properties(${target} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)
-endfunction()
-
-# Without <filesystem>, whose std::quoted would take the place of our own function of that name.
-set(ORDEAL_COMMON_HEADERS <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <set> <span> <thread>
-                          <unordered_map> <variant> <fmt/format.h> <fmt/ranges.h>)
-
-# Parses the standard headers once for all libraries so far, where each would take three seconds. A precompiled header fits only
-# the flags that made it, so the checkers' position-independent code has one of its own.
-function(ordeal_precompile_for_libraries)
-  file(CONFIGURE OUTPUT empty.cc CONTENT "")
-  foreach(headers ordeal_headers ordeal_shared_headers)
-    add_library(${headers} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
-    target_link_libraries(${headers} PRIVATE fmt::fmt)
-    ordeal_compile_options(${headers})
-    target_precompile_headers(${headers} PRIVATE ${ORDEAL_COMMON_HEADERS})
-  endforeach()
-  set_target_properties(ordeal_shared_headers PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden)
-  get_property(libraries GLOBAL PROPERTY ORDEAL_LIBRARIES)
-  foreach(library ${libraries})
-    get_target_property(is_shared ${library} POSITION_INDEPENDENT_CODE)
-    target_link_libraries(${library} PRIVATE fmt::fmt)
-    if(is_shared)
-      target_precompile_headers(${library} REUSE_FROM ordeal_shared_headers)
-    else()
-      target_precompile_headers(${library} REUSE_FROM ordeal_headers)
-    endif()
-  endforeach()
 endfunction()
 
 # ordeal_program(ordeal-node SOURCES main.cc DEPS ordeal::host): an installed program.
@@ -76,6 +48,12 @@ endfunction()
 # A failure or a sanitizer's report would follow these lines, so it never matches.
 set(ORDEAL_ALL_SKIPPED "  PASSED  . 0 tests.\n(.  SKIPPED [^\n]*\n)+$")
 
+# ordeal_add_test(NAME name COMMAND ...): add_test, where exit code 77 means that nothing ran.
+function(ordeal_add_test keyword name)
+  add_test(${ARGV})
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77)
+endfunction()
+
 # ordeal_share_program(raft_tests raft_test raft_trace_test): in a quick build, these tests are compiled as one program. Each
 # keeps its target, its ctest entry and its path, where a script runs the cases that its own sources define. Requires: it is
 # called before ordeal_test, and none of the tests is PLAIN or has a main function.
@@ -90,16 +68,13 @@ endfunction()
 # ordeal_test_program(program PLAIN MAIN): a GoogleTest program, still without sources. MAIN is the library with its main function.
 function(ordeal_test_program program plain main)
   add_executable(${program})
-  target_link_libraries(${program} PRIVATE ${main} GTest::gmock GTest::gtest ${ORDEAL_C_LIBRARIES})
-  target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_BINARY_DIR}/generated)
+  target_link_libraries(${program} PRIVATE ${main} ordeal::test_paths fmt::fmt GTest::gmock GTest::gtest ${ORDEAL_C_LIBRARIES})
+  target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR})
   ordeal_compile_options(${program})
+  set_property(GLOBAL APPEND PROPERTY ORDEAL_TARGETS ${program})
   if(NOT plain)
     # Optimising a test's assertions takes longer than running them. The libraries under test stay optimised.
     target_compile_options(${program} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
-    if(ORDEAL_QUICK_BUILD)
-      target_link_libraries(${program} PRIVATE fmt::fmt)
-      target_precompile_headers(${program} REUSE_FROM ordeal_test_headers)
-    endif()
   endif()
 endfunction()
 
@@ -127,7 +102,7 @@ endfunction()
 # one GoogleTest program, one ctest entry. The default label is unit. THREADS: what it tests has threads, so ThreadSanitizer runs
 # it; the pure folders have none. PLAIN: also worth running without sanitizers, which leave it out or look at a tenth.
 # RUN_SERIAL is for a test that measures a fault's strength or depends on punctual processes; no other test runs beside it.
-# LABEL long is for tests that only `./test --long` runs. Unit tests of the folders below the controller also get the label
+# LABEL long is for tests that CI leaves to `./test --due`. Unit tests of the folders below the controller also get the label
 # `core`, which CI runs under AddressSanitizer. PLAIN tests run too long for that, and the agent and the host compile too long.
 function(ordeal_test name)
   cmake_parse_arguments(ARG "RUN_SERIAL;THREADS;PLAIN" "LABEL;TIMEOUT" "SOURCES;DEPS" ${ARGN})
@@ -189,6 +164,8 @@ function(ordeal_compile_options target)
                                            -ffp-contract=off)
   # Names in messages are those within the source: the same program in each checkout, which ccache then finds.
   target_compile_options(${target} PRIVATE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
+  # ccache gives the compiler paths that start at the build folder, which is build/PRESET.
+  target_compile_options(${target} PRIVATE -fmacro-prefix-map=../../=)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # g++ 12 takes the alternatives of a std::variant that are not held for uninitialised reads.
     target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
@@ -202,11 +179,15 @@ function(ordeal_compile_options target)
   endif()
   # Without a build type, as in many a small project, CMake asks for no optimisation, and checkers take ten times as long.
   target_compile_options(${target} PRIVATE $<$<CONFIG:>:-O2>)
+  # One unity file for the whole target: most of the time goes into templates that all of its sources share.
+  # It is the same in every preset, so that a missing include cannot break only the release.
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   if(ORDEAL_QUICK_BUILD)
-    # One unity file for the whole target: most of the time goes into templates that all of its sources share.
-    set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+    # g++ then collects its garbage only above 1.5 GB.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
     # These folders mostly wait for sockets and processes, or run once. Optimising them takes minutes and saves seconds.
-    if(folder MATCHES "^(controller/(campaign|cli|env|experiments|learn|report|serve|shards|systems)|nemesis/agent|node/supervisor)$")
+    if(folder MATCHES "^controller/(campaign|cli|env|experiments|learn|maelstrom|report|reproduce|search|serve|shards|systems)$"
+       OR folder MATCHES "^(nemesis/(agent|keeper)|node/supervisor)$")
       target_compile_options(${target} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
     endif()
   endif()

@@ -13,7 +13,7 @@ ORDEAL_BUILD_PACKAGES=(
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
 ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy clang-tools git python3 shellcheck flake8 mypy eslint node-typescript)
-ORDEAL_TEST_PACKAGES=('mold?' 'zsh?' 'fish?' curl procps python3 pkgconf git)
+ORDEAL_TEST_PACKAGES=(ccache 'mold?' 'zsh?' 'fish?' curl procps python3 pkgconf git)
 ORDEAL_SITE_PACKAGES=(mkdocs mkdocs-material)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
@@ -66,6 +66,12 @@ ordeal_boost_package() {
 # ordeal_missing PACKAGE...: prints this system's names of those that are not installed.
 ordeal_missing() {
   local package name
+  # One query for the usual case, because a query for each package would delay every start by a second.
+  local names=("${@%\?}") states
+  if [[ " $* " == *" boost-json "* ]]; then names=("${names[@]/#boost-json/$(ordeal_boost_package)}"); fi
+  if states=$(dpkg-query -W -f '${db:Status-Status}\n' "${names[@]}" 2>/dev/null) && [ "$(sort -u <<<"$states")" = installed ]; then
+    return 0
+  fi
   for package in "$@"; do
     name=${package%\?}
     if [ "$name" = boost-json ]; then name=$(ordeal_boost_package); fi
@@ -198,14 +204,27 @@ ordeal_install_for_build() {
   fi
 }
 
-# ordeal_configure PRESET
+# ordeal_configure PRESET: unless it is configured with these settings. Ninja runs CMake again when one of its files changes.
 ordeal_configure() {
-  local options=()
+  local options=() settings stamp=build/$1/settings.txt
   # Fifty test programs are linked in a part of the time.
   if [[ $1 != release && ${CXX:-} != */build/conda/* ]] && command -v mold >/dev/null; then options+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold); fi
   # CI uses g++ 12. A new warning of another compiler must not stop a user's build.
   if [[ $("${CXX:-c++}" -dumpversion) != 12* ]]; then options+=(-DORDEAL_WERROR=OFF); fi
-  cmake --preset "$1" "${options[@]}"
+  settings="$PWD ${options[*]} $(cksum <CMakePresets.json)"
+  # A newer cache means that somebody has run CMake with other settings.
+  if [[ -e build/$1/build.ninja && -e build/$1/CMakeCache.txt && $stamp -nt build/$1/CMakeCache.txt && $(<"$stamp") == "$settings" ]]; then
+    return 0
+  fi
+  mkdir -p "build/$1" && rm -f "$stamp"
+  cmake --preset "$1" "${options[@]}" && echo "$settings" >"$stamp"
+}
+
+# ordeal_set_edited [SOURCE...]: build/dev compiles each of these by itself, and all others in unity files. See cmake/edited.cmake.
+ordeal_set_edited() {
+  local list=build/dev/edited.txt
+  mkdir -p build/dev
+  [ "$(cat $list 2>/dev/null)" = "$(printf '%s\n' "$@")" ] || printf '%s\n' "$@" >$list
 }
 
 # ordeal_build PRESET [TARGET...]: configures and builds quietly; the log is shown when it fails.
@@ -223,7 +242,7 @@ ordeal_build() {
   fi
 }
 
-# ordeal_compilers_fitting: how many fit into the memory. One takes 1.5 GB for the largest unity files.
+# ordeal_compilers_fitting: how many fit into the memory. One takes 2 GB for the largest unity files.
 ordeal_compilers_fitting() {
   awk '/^MemTotal:/ { print int($2 / 2000000) }' /proc/meminfo 2>/dev/null || nproc
 }

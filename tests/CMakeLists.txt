@@ -1,16 +1,9 @@
-# A header, not a flag of every test: what does not ask for the paths compiles the same in each checkout, and ccache finds it.
-configure_file(paths.h.in ${CMAKE_BINARY_DIR}/generated/tests/paths.h @ONLY)
+configure_file(paths.cc.in paths.cc @ONLY)
+ordeal_library(test_paths HEADERS paths.h SOURCES ${CMAKE_CURRENT_BINARY_DIR}/paths.cc)
 
-if(ORDEAL_QUICK_BUILD)
-  # The headers that nearly every test reads, parsed once. The flags must be those that ordeal_test gives a test.
-  file(CONFIGURE OUTPUT test_headers.cc CONTENT "")
-  add_library(ordeal_test_headers OBJECT ${CMAKE_CURRENT_BINARY_DIR}/test_headers.cc)
-  target_link_libraries(ordeal_test_headers PRIVATE fmt::fmt GTest::gmock GTest::gtest)
-  ordeal_compile_options(ordeal_test_headers)
-  target_compile_options(ordeal_test_headers PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
-  target_precompile_headers(ordeal_test_headers PRIVATE
-    ${ORDEAL_COMMON_HEADERS} <filesystem> <fstream> <gmock/gmock.h> <gtest/gtest.h>)
-endif()
+# Random tests with the label `long` run through this.
+set(ORDEAL_TENTH ${CMAKE_CURRENT_SOURCE_DIR}/support/tenth)
+add_custom_target(tests_long)
 
 # A program takes about five seconds to compile before its first test, so small tests share one. Names in anonymous namespaces
 # must be unique among the tests of a line. Only tests with the same labels share, so that no part compiles more than it runs.
@@ -26,8 +19,9 @@ ordeal_share_program(env_tests env_docker_test env_ssh_test env_test learn_test)
 ordeal_share_program(cli_tests cli_test experiment_files_test fault_table_test results_test shard_record_test)
 ordeal_share_program(thread_tests experiment_runner_test sim_hunt_test)
 ordeal_share_program(script_tests layering_test run_script_test)
-ordeal_share_program(sim_tests campaign_policies_test sim_crdt_test sim_service_test sim_workloads_test)
-ordeal_share_program(sim_program_tests experiment_program_test lessons_test sim_program_test)
+ordeal_share_program(sim_tests campaign_policies_test sim_service_test)
+ordeal_share_program(slow_sim_tests sim_crdt_test sim_workloads_test)
+ordeal_share_program(sim_program_tests lessons_test sim_program_test)
 ordeal_share_program(campaign_tests campaign_test conformance_test)
 ordeal_share_program(env_local_tests env_agents_test env_doctor_test env_namespaces_test env_transport_test)
 ordeal_share_program(env_k8s_tests env_k8s_job_test env_k8s_safety_test env_k8s_test)
@@ -56,3 +50,5 @@ add_subdirectory(tester)
 add_subdirectory(maelstrom)
 add_subdirectory(docs)
 add_subdirectory(package)
+add_subdirectory(due)
+add_subdirectory(mutants)

@@ -1,7 +1,7 @@
 # Applications from a compose file and from a chart. Without root or micromamba they are skipped.
 function(application_test name platform script cases label timeout)
-  add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with ${platform} python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${cases})
-  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${timeout} SKIP_RETURN_CODE 77 RUN_SERIAL TRUE
+  ordeal_add_test(NAME ${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/with ${platform} python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${cases})
+  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${timeout} RUN_SERIAL TRUE
                                           ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)
 endfunction()
 
@@ -11,7 +11,7 @@ application_test(compose_search_long_test docker compose_test.py LongSearch long
 application_test(chart_long_test k8s chart_test.py Long long 4500)
 application_test(footprints_test docker footprints_test.py Short docker 300)
 application_test(footprints_long_test docker footprints_test.py Long long 2400)
-add_test(NAME real_applications_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
-                                             ${CMAKE_CURRENT_SOURCE_DIR}/footprints_test.py Billing WordPress Gitea)
-set_tests_properties(real_applications_test PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE
+ordeal_add_test(NAME real_applications_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
+                                                    ${CMAKE_CURRENT_SOURCE_DIR}/footprints_test.py Billing WordPress Gitea)
+set_tests_properties(real_applications_test PROPERTIES LABELS long TIMEOUT 3600 RUN_SERIAL TRUE
                                                        ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)

@@ -1,5 +1,6 @@
 # Programs that compare a checker with its twin on many thousand histories.
 set(twins_timeout 600)
+set(other_histories env ORDEAL_FUZZ_SEED={first} ORDEAL_FUZZ_HISTORIES={count})
 
 ordeal_test(linearizability_test
   SOURCES linearizability/blocks_test.cc linearizability/brute_force.cc linearizability/brute_force_test.cc
@@ -24,8 +25,9 @@ ordeal_test(consistency_test
   DEPS ordeal::consistency ordeal::formats ordeal::linearizability
   TIMEOUT ${twins_timeout} PLAIN)
 
-add_test(NAME repeated_million_test COMMAND consistency_test --gtest_filter=RepeatedValues.AgreeWithBruteForce)
-set_tests_properties(repeated_million_test PROPERTIES ENVIRONMENT ORDEAL_FUZZ_HISTORIES=1070000 LABELS long TIMEOUT 3600)
+ordeal_add_test(NAME repeated_million_test COMMAND ${ORDEAL_TENTH} 1070000 ${other_histories}
+  $<TARGET_FILE:consistency_test> --gtest_filter=RepeatedValues.AgreeWithBruteForce)
+set_tests_properties(repeated_million_test PROPERTIES LABELS long TIMEOUT 3600)
 add_custom_target(repeated_million_test DEPENDS consistency_test) # what `./test unit` builds for it
 
 ordeal_test(list_levels_test
@@ -44,10 +46,11 @@ ordeal_test(anomaly_table_test
           transactions/text_history.cc
   DEPS ordeal::consistency ordeal::formats ordeal::simple_checkers
   TIMEOUT ${twins_timeout} PLAIN)
-add_test(NAME anomaly_million_test COMMAND anomaly_table_test --gtest_filter=AnomaliesAgainstBruteForce.*)
-set_tests_properties(anomaly_million_test PROPERTIES
-  ENVIRONMENT ORDEAL_FUZZ_HISTORIES=1000000 LABELS long TIMEOUT 3600)
+ordeal_add_test(NAME anomaly_million_test COMMAND ${ORDEAL_TENTH} 1000000 ${other_histories}
+  $<TARGET_FILE:anomaly_table_test> --gtest_filter=AnomaliesAgainstBruteForce.*)
+set_tests_properties(anomaly_million_test PROPERTIES LABELS long TIMEOUT 3600)
 add_custom_target(anomaly_million_test DEPENDS anomaly_table_test) # what `./test unit` builds for it
+add_dependencies(tests_long anomaly_million_test repeated_million_test)
 
 ordeal_test(register_isolation_test
   SOURCES transactions/brute_force.cc transactions/random_transactions.cc transactions/register_isolation_test.cc
@@ -90,12 +93,13 @@ if(NOT ORDEAL_SANITIZE)
   ordeal_test(checkers_package_test
     SOURCES package/package_test.cc
     DEPS ordeal::test_support
-    TIMEOUT 600 PLAIN)
+    LABEL slow TIMEOUT 600 PLAIN)
   # This case compiles the library once more.
   set_tests_properties(checkers_package_test PROPERTIES ENVIRONMENT GTEST_FILTER=-*.IsFetchedByUrl)
-  add_test(NAME checkers_fetch_test COMMAND checkers_package_test --gtest_filter=*.IsFetchedByUrl)
+  ordeal_add_test(NAME checkers_fetch_test COMMAND checkers_package_test --gtest_filter=*.IsFetchedByUrl)
   set_tests_properties(checkers_fetch_test PROPERTIES LABELS long TIMEOUT 1200)
   add_custom_target(checkers_fetch_test DEPENDS checkers_package_test) # what `./test unit` builds for it
+  add_dependencies(tests_long checkers_fetch_test)
   add_dependencies(checkers_package_test ordeal-checkers)
   target_compile_definitions(checkers_package_test PRIVATE
     ORDEAL_CMAKE="${CMAKE_COMMAND}" ORDEAL_BUILD_DIR="${CMAKE_BINARY_DIR}" ORDEAL_LIBDIR="${CMAKE_INSTALL_LIBDIR}"

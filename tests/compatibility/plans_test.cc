@@ -14,8 +14,8 @@ namespace {
 
 TEST(Compatibility, EveryPlanIsRead) {
   int plans = 0;
-  for (const auto& entry :
-       std::filesystem::recursive_directory_iterator(ORDEAL_SOURCE_DIR "/tests/compatibility")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(std::string(ORDEAL_SOURCE_DIR) +
+                                                                         "/tests/compatibility")) {
     if (entry.path().extension() != ".yaml" || entry.path().string().find("/plans/") == std::string::npos)
       continue;
     ++plans;

@@ -14,7 +14,7 @@ namespace ordeal::test {
 
 /// `path` begins with the release, as in "0.1/plans".
 inline std::string fixture(const std::string& path) {
-  return ORDEAL_SOURCE_DIR "/tests/compatibility/" + path;
+  return std::string(ORDEAL_SOURCE_DIR) + "/tests/compatibility/" + path;
 }
 
 /// Names a test after the `path` of its parameter.

@@ -1,20 +1,20 @@
-add_test(NAME docs_links_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
+ordeal_add_test(NAME docs_links_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py)
 set_tests_properties(docs_links_test PROPERTIES LABELS unit TIMEOUT 60)
 
-add_test(NAME docs_examples_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py Examples)
+ordeal_add_test(NAME docs_examples_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py Examples)
 set_tests_properties(docs_examples_test PROPERTIES
   ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;ORDEAL_VERIFY=$<TARGET_FILE:ordeal-verify>" LABELS sim TIMEOUT 300)
 add_dependencies(tests_sim ordeal ordeal-verify)
 
 if(ORDEAL_ROCKSDB)
-  add_test(NAME docs_real_runs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py RealRuns)
+  ordeal_add_test(NAME docs_real_runs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py RealRuns)
   set_tests_properties(docs_real_runs_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 300 RUN_SERIAL TRUE)
-  add_test(NAME site_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
+  ordeal_add_test(NAME site_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
   set_tests_properties(site_test PROPERTIES
-    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 SKIP_RETURN_CODE 77)
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
 endif()
 
-add_test(NAME docs_reference_test
+ordeal_add_test(NAME docs_reference_test
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_reference.py --check --ordeal $<TARGET_FILE:ordeal>)
 set_tests_properties(docs_reference_test PROPERTIES LABELS sim TIMEOUT 120)

@@ -27,7 +27,7 @@ if(TARGET ordeal-shim)
   ordeal_integration_test(holders_test integration holders_test.cc RUN_SERIAL)
   add_dependencies(holders_test ordeal-shim ordeal-supervisor)
   # The hardest case alone: nothing in the kernel ends these faults. Without the two options it tries all cases.
-  add_test(NAME kill_during_faults COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kill_during_faults $<TARGET_FILE:ordeal>
-                                           --parts agent+guardian+engine --groups processes)
-  set_tests_properties(kill_during_faults PROPERTIES LABELS integration TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+  ordeal_add_test(NAME kill_during_faults COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kill_during_faults $<TARGET_FILE:ordeal>
+                                                  --parts agent+guardian+engine --groups processes)
+  set_tests_properties(kill_during_faults PROPERTIES LABELS integration TIMEOUT 300 RUN_SERIAL TRUE)
 endif()

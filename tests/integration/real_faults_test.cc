@@ -25,7 +25,7 @@ class RealFaults : public testing::Test {
 };
 
 TEST_F(RealFaults, SixAtOnceAreEachSeenAndHealed) {
-  EXPECT_THAT(run_valid(read_file(ORDEAL_SOURCE_DIR "/plans/composed.yaml")).out,
+  EXPECT_THAT(run_valid(read_file(std::string(ORDEAL_SOURCE_DIR) + "/plans/composed.yaml")).out,
               HasSubstr("6 requested, 6 took effect, 6 healed"));
 }
 

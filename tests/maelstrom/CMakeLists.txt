@@ -1,5 +1,5 @@
 foreach(name maelstrom_test maelstrom_parity_test)
-  add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+  ordeal_add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
   set_tests_properties(${name} PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 400 RUN_SERIAL TRUE)
 endforeach()
 add_dependencies(tests_sim ordeal)

@@ -19,7 +19,7 @@ TEST(RunScript, LeavesThePathsToTheCaller) {
   const TemporaryDirectory elsewhere;
   fs::create_directories(tree.path() + "/cmake");
   fs::create_directories(tree.path() + "/build/dev/bin");
-  fs::copy(ORDEAL_SOURCE_DIR "/run", tree.path());
+  fs::copy(std::string(ORDEAL_SOURCE_DIR) + "/run", tree.path());
   const std::string packages =
       tree.write("cmake/packages.sh", "ordeal_install_for_build() { :; }\nordeal_build() { pwd; }\n");
   ASSERT_FALSE(packages.empty());

@@ -5,4 +5,7 @@ target_compile_options(ordeal_shared_main PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
 ordeal_library(test_support
   HEADERS program.h
   SOURCES program.cc)
-target_include_directories(ordeal_test_support PRIVATE ${CMAKE_BINARY_DIR}/generated)
+target_link_libraries(ordeal_test_support PRIVATE ordeal::test_paths)
+
+ordeal_add_test(NAME skips_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/skips_test.py)
+set_tests_properties(skips_test PROPERTIES LABELS unit TIMEOUT 120)

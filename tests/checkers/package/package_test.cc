@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-const std::string kExamples = ORDEAL_SOURCE_DIR "/docs/examples/checkers-library";
+const std::string kExamples = std::string(ORDEAL_SOURCE_DIR) + "/docs/examples/checkers-library";
 const std::string kValid = kExamples + "/valid.jsonl";
 const std::string kStale = kExamples + "/stale-read.jsonl";
 

@@ -73,7 +73,8 @@ class CampaignLibrary : public testing::TestWithParam<std::string> {
 };
 
 TEST_P(CampaignLibrary, ReturnsAViolationAsData) {
-  CampaignOptions options = options_for(test::read_file(ORDEAL_SOURCE_DIR "/plans/plants/R5.yaml"));
+  CampaignOptions options =
+      options_for(test::read_file(std::string(ORDEAL_SOURCE_DIR) + "/plans/plants/R5.yaml"));
   options.plan.stop_at_violation = true;
   options.for_real_nodes = true;
   const Result<RunResult> result = run_silently(options);

@@ -29,7 +29,7 @@ std::string trace_of(const Finished& finished) {
 TEST(ShippedPlan, IsFoundByItsName) {
   for (const std::string name : {"quick", "plants/R5"}) {
     const Finished named = simulate(name);
-    const Finished file = simulate(ORDEAL_SOURCE_DIR "/plans/" + name + ".yaml");
+    const Finished file = simulate(std::string(ORDEAL_SOURCE_DIR) + "/plans/" + name + ".yaml");
     EXPECT_THAT(trace_of(named), StartsWith(", trace "));
     EXPECT_EQ(trace_of(named), trace_of(file));
     EXPECT_EQ(named.exit_code, file.exit_code);
@@ -39,8 +39,9 @@ TEST(ShippedPlan, IsFoundByItsName) {
 TEST(ShippedPlan, IsOutrankedByAFileOfThatName) {
   const TemporaryDirectory folder;
   ASSERT_EQ(folder.write("partition", "no_such_setting: 1\n"), folder.path() + "/partition");
-  const Finished finished = run_program(
-      {"/bin/sh", "-c", "cd '" + folder.path() + "' && '" ORDEAL_BINARY_DIR "/ordeal' sim --plan partition"});
+  const Finished finished =
+      run_program({"/bin/sh", "-c",
+                   "cd '" + folder.path() + "' && '" + ORDEAL_BINARY_DIR + "/ordeal' sim --plan partition"});
   EXPECT_EQ(finished.exit_code, 254);
   EXPECT_THAT(finished.err, HasSubstr("no_such_setting"));
 }
@@ -58,9 +59,10 @@ TEST(ShippedPlan, ThatIsNotThereIsRefusedWithThoseThatAre) {
 std::string complete(const std::string& words) {
   return run_program(
              {"/bin/bash", "-c",
-              "source '" ORDEAL_SOURCE_DIR "/cmake/package/completion.bash'; "
-              "COMP_WORDS=('" ORDEAL_BINARY_DIR "/ordeal' " +
-                  words +
+              "source '" + std::string(ORDEAL_SOURCE_DIR) +
+                  "/cmake/package/completion.bash'; "
+                  "COMP_WORDS=('" +
+                  std::string(ORDEAL_BINARY_DIR) + "/ordeal' " + words +
                   "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _ordeal; printf '%s\\n' \"${COMPREPLY[@]}\""})
       .out;
 }

@@ -5,10 +5,10 @@ ordeal_test(experiment_files_test SOURCES runner/experiment_files_test.cc DEPS o
 ordeal_test(experiment_runner_test SOURCES runner/runner_test.cc DEPS ordeal::experiment_runner ordeal::test_support THREADS)
 
 # The program itself, in the simulator and on real processes.
-ordeal_test(experiment_program_test SOURCES experiment_program_test.cc DEPS ordeal::test_support LABEL sim TIMEOUT 600)
+ordeal_test(experiment_program_test SOURCES experiment_program_test.cc DEPS ordeal::test_support LABEL slow TIMEOUT 600)
 add_dependencies(experiment_program_test ordeal)
 ordeal_test(real_experiment_test SOURCES real_experiment_test.cc DEPS ordeal::test_support LABEL integration TIMEOUT 300)
 add_dependencies(real_experiment_test ordeal ordeal-node ordeal-agent)
 
-add_test(NAME claim_programs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/claim_programs_test.py)
+ordeal_add_test(NAME claim_programs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/claim_programs_test.py)
 set_tests_properties(claim_programs_test PROPERTIES LABELS long TIMEOUT 3600 ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>")

@@ -29,7 +29,8 @@ std::string advice_named(const learn::Lesson& lesson, const std::string& name) {
 }  // namespace
 
 const learn::Syllabus& shipped_syllabus() {
-  static const learn::Syllabus syllabus = learn::load_syllabus(ORDEAL_SOURCE_DIR "/lessons").value();
+  static const learn::Syllabus syllabus =
+      learn::load_syllabus(std::string(ORDEAL_SOURCE_DIR) + "/lessons").value();
   return syllabus;
 }
 

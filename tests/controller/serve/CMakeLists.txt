@@ -3,9 +3,9 @@ ordeal_test(serve_test SOURCES serve_test.cc DEPS ordeal::serve Threads::Threads
 
 if(ORDEAL_ROCKSDB)
   # Exit code 77: Prometheus is not installed.
-  add_test(NAME metrics_flags_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Flags)
-  add_test(NAME metrics_dashboard_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Dashboard)
+  ordeal_add_test(NAME metrics_flags_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Flags)
+  ordeal_add_test(NAME metrics_dashboard_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Dashboard)
   set_tests_properties(metrics_flags_test metrics_dashboard_test PROPERTIES
-    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 SKIP_RETURN_CODE 77)
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
   set_tests_properties(metrics_dashboard_test PROPERTIES RUN_SERIAL TRUE) # it compares scraped rates with the history
 endif()

@@ -6,22 +6,22 @@ ordeal_test(sim_test
   SOURCES plans_test.cc protocols_test.cc search/explore_test.cc search/shrink_test.cc simulation_test.cc search/swarm_test.cc
           trigger_test.cc search/write_out_test.cc
   DEPS ordeal::sim fmt::fmt
-  LABEL sim TIMEOUT 600)
+  LABEL slow TIMEOUT 600)
 
 ordeal_test(sim_workloads_test
   SOURCES workloads_test.cc
   DEPS ordeal::sim fmt::fmt
-  LABEL sim TIMEOUT 300)
+  LABEL slow TIMEOUT 300)
 
 ordeal_test(sim_crdt_test
   SOURCES crdt_test.cc
   DEPS ordeal::sim ordeal::report fmt::fmt
-  LABEL sim TIMEOUT 300)
+  LABEL slow TIMEOUT 300)
 
 ordeal_test(sim_locks_test
   SOURCES locks_test.cc
   DEPS ordeal::sim ordeal::report
-  LABEL sim TIMEOUT 300)
+  LABEL slow TIMEOUT 300)
 
 ordeal_test(sim_service_test
   SOURCES service_test.cc

@@ -288,7 +288,7 @@ TEST(SystemCommands, ScriptsOfEarlierReleasesKeepTheirMeaning) {
 
 TEST(SystemDescription, ThoseThatComeWithOrdealAreRead) {
   int found = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(ORDEAL_SOURCE_DIR "/systems")) {
+  for (const auto& entry : std::filesystem::directory_iterator(std::string(ORDEAL_SOURCE_DIR) + "/systems")) {
     const std::string file = entry.path() / "system.yaml";
     const auto system = parse_system(test::read_file(file), file);
     EXPECT_TRUE(system.ok()) << system.error().message;

@@ -11,9 +11,10 @@ namespace ordeal {
 namespace {
 
 TEST(Guide, ShowsTheFilesOfTheSmallStoreAsTheyAre) {
-  const std::string guide = test::read_file(ORDEAL_SOURCE_DIR "/docs/guides/your-own-database.md");
+  const std::string guide =
+      test::read_file(std::string(ORDEAL_SOURCE_DIR) + "/docs/guides/your-own-database.md");
   for (const char* name : {"server.py", "client.py", "system.yaml"}) {
-    const std::string file = test::read_file(std::string(ORDEAL_SOURCE_DIR "/systems/pantry/") + name);
+    const std::string file = test::read_file(std::string(ORDEAL_SOURCE_DIR) + "/systems/pantry/" + name);
     ASSERT_FALSE(file.empty()) << name;
     EXPECT_THAT(guide, testing::HasSubstr("\n" + file + "```\n")) << name;
   }

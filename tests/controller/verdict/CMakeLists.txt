@@ -1,5 +1,7 @@
 # One seed takes a few milliseconds only if the model is optimised too.
 ordeal_test(verdict_test SOURCES model_data.cc model_store.cc scenario.cc verdict_test.cc virtual_run.cc
   DEPS ordeal::campaign ordeal::formats PLAIN)
-add_test(NAME verdict_long_test COMMAND verdict_test)
-set_tests_properties(verdict_long_test PROPERTIES ENVIRONMENT ORDEAL_SEEDS=1..100000 LABELS long TIMEOUT 3600)
+ordeal_add_test(NAME verdict_long_test COMMAND ${ORDEAL_TENTH} 100000 env ORDEAL_SEEDS={first}..{last} $<TARGET_FILE:verdict_test>)
+set_tests_properties(verdict_long_test PROPERTIES LABELS long TIMEOUT 3600)
+add_custom_target(verdict_long_test DEPENDS verdict_test) # what `./test unit` builds for it
+add_dependencies(tests_long verdict_long_test)

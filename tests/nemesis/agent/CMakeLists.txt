@@ -15,7 +15,7 @@ ordeal_library(agent_test_support
   HEADERS cluster.h meter.h sandbox.h
   SOURCES cluster.cc meter.cc sandbox.cc
   DEPS ordeal::agent ordeal::test_support GTest::gtest)
-target_include_directories(ordeal_agent_test_support PRIVATE ${CMAKE_BINARY_DIR}/generated)
+target_link_libraries(ordeal_agent_test_support PRIVATE ordeal::test_paths)
 target_compile_options(ordeal_agent_test_support PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
 
 ordeal_test(agent_http_test SOURCES http_server_test.cc DEPS ordeal::agent_test_support LABEL integration)
@@ -27,7 +27,7 @@ ordeal_test(agent_integration_test
 add_dependencies(agent_integration_test ordeal-agent agent_dummy_node)
 
 # The same as an ordinary user, inside a user namespace.
-add_test(NAME agent_integration_test_rootless COMMAND agent_integration_test)
+ordeal_add_test(NAME agent_integration_test_rootless COMMAND agent_integration_test)
 set_tests_properties(agent_integration_test_rootless PROPERTIES
   LABELS integration TIMEOUT 300 ENVIRONMENT "ORDEAL_SANDBOX_USER=65534"
   SKIP_REGULAR_EXPRESSION "${ORDEAL_ALL_SKIPPED}")

@@ -19,7 +19,8 @@ namespace ordeal::node_testing {
 /// Names without extension. `folder` is one of tests/traces.
 inline std::vector<std::string> trace_files(const std::string& folder) {
   std::vector<std::string> names;
-  for (const auto& entry : std::filesystem::directory_iterator(ORDEAL_SOURCE_DIR "/tests/traces/" + folder)) {
+  for (const auto& entry :
+       std::filesystem::directory_iterator(std::string(ORDEAL_SOURCE_DIR) + "/tests/traces/" + folder)) {
     if (entry.path().extension() == ".txt") names.push_back(entry.path().stem().string());
   }
   std::sort(names.begin(), names.end());
@@ -28,7 +29,7 @@ inline std::vector<std::string> trace_files(const std::string& folder) {
 
 template <class Trace>
 void run_trace(const std::string& folder, const std::string& name) {
-  const std::string path = std::string(ORDEAL_SOURCE_DIR "/tests/traces/") + folder + "/" + name + ".txt";
+  const std::string path = std::string(ORDEAL_SOURCE_DIR) + "/tests/traces/" + folder + "/" + name + ".txt";
   std::ostringstream written;
   written << std::ifstream(path).rdbuf();
   const std::string happened = Trace().run(written.str());
