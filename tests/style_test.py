@@ -9,6 +9,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 SOURCE = Path(__file__).resolve().parents[1]
 PRESET = {"name": "tidy", "generator": "Ninja", "binaryDir": "${sourceDir}/build/tidy",
           "cacheVariables": {"CMAKE_EXPORT_COMPILE_COMMANDS": "ON", "CMAKE_CXX_COMPILER": "clang++",
@@ -185,4 +187,4 @@ class JavaScript(Repository):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

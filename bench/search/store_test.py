@@ -12,6 +12,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+import test_main
+
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).parent / "store"))
 from bugs import HELD_OUT, NAMES, TUNING, Bugs, parse  # noqa: E402
@@ -155,4 +157,4 @@ def load_tests(loader: unittest.TestLoader, tests: unittest.TestSuite, _: str | 
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

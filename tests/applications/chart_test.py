@@ -2,8 +2,8 @@
 
 import subprocess
 import tempfile
-import unittest
 
+import test_main
 from shop import NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 IMAGE = "k8s-lab.local/ordeal:test"
@@ -90,4 +90,4 @@ class Long(LongShop, Shop):
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    test_main.main()

@@ -6,8 +6,8 @@ import os
 import re
 import shutil
 import subprocess
-import unittest
 
+import test_main
 from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 RUN_LABEL = "--filter=label=ordeal.run"
@@ -355,4 +355,4 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()'"""}})
 
 
 if __name__ == "__main__":
-    unittest.main(verbosity=2)
+    test_main.main()

@@ -8,6 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
 from shop import NO_FAULTS, ORDEAL, ROOT, disagreements
 
 HERE = Path(__file__).resolve().parent
@@ -144,4 +145,4 @@ class Gitea(Application):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

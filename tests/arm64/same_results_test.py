@@ -8,6 +8,8 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import test_main
+
 HISTORIES = Path(__file__).resolve().parents[1] / "histories"
 NATIVE = [os.environ["NATIVE"] + "/ordeal"]
 ARM64 = ["qemu-aarch64", os.environ["ARM64"] + "/ordeal"]
@@ -68,4 +70,4 @@ class SameResults(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -15,6 +15,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 HERE = pathlib.Path(__file__).resolve().parent
 ORDEAL = os.path.abspath(sys.argv.pop(1))
 ENVIRONMENT = os.environ.get("ORDEAL_ENV", "local")
@@ -277,4 +279,4 @@ class Databases(Disks):
         self.check("strict", 20, {**dict.fromkeys(names, VALID), "sqlite-delete-full": INVALID})
 
 
-unittest.main()
+test_main.main()

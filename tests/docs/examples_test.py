@@ -16,6 +16,8 @@ import subprocess
 import tempfile
 import unittest
 
+import test_main
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DETERMINISTIC = ("sim", "check", "convert")
 FIRST_PAGES = ("README.md", "docs/getting-started.md")
@@ -163,4 +165,4 @@ class Examples(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -10,6 +10,8 @@ import tempfile
 import unittest
 import urllib.parse
 
+import test_main
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 INLINE_LINK = re.compile(r"\]\(<?([^()\s>]+)>?(?:\s+\"[^\"]*\")?\)")
 HTML_LINK = re.compile(r"""<(?:a|img|source)\b[^>]*\b(?:href|src|srcset)=["']([^"']+)""")
@@ -109,4 +111,4 @@ class Links(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

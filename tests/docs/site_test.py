@@ -10,6 +10,8 @@ import threading
 import unittest
 from pathlib import Path
 
+import test_main
+
 SOURCE = Path(__file__).resolve().parents[2]
 sys.path += [str(SOURCE / "site"), str(SOURCE / "tests/controller/player")]
 from browser import PROGRAM, Browser  # noqa: E402
@@ -95,4 +97,4 @@ if __name__ == "__main__":
     if not PROGRAM or not shutil.which("mkdocs"):
         print("skipped, because the site's test needs Chromium and MkDocs")
         sys.exit(77)
-    unittest.main()
+    test_main.main()

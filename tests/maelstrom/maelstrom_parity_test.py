@@ -3,7 +3,8 @@ import collections
 import json
 import re
 
-from maelstrom_test import ODD, Case, main
+import test_main
+from maelstrom_test import ODD, Case
 
 REGISTERS = "-w txn-rw-register --consistency-models"
 
@@ -168,4 +169,4 @@ class Results(Case):
 
 
 if __name__ == "__main__":
-    main()
+    test_main.main(threads=4)

@@ -1,6 +1,6 @@
 """`ordeal maelstrom test` with the example nodes and with odd_node.py. ORDEAL is the program's path.
 
-The runs mostly wait, so several tests run at a time. Arguments select tests by a part of their name.
+The runs mostly wait, so several tests run at a time. -k selects tests by a part of their name.
 """
 import json
 import os
@@ -13,7 +13,8 @@ import tempfile
 import time
 import unittest
 import xml.dom.minidom
-from concurrent.futures import ThreadPoolExecutor
+
+import test_main
 
 HERE = pathlib.Path(__file__).resolve().parent
 EXAMPLES = HERE.parents[1] / "docs/examples/maelstrom"
@@ -444,21 +445,5 @@ class StoredHistories(Case):
                    [txn("[[:w 1 1] [:r 1 1] [:w 1 2]]", "info"), txn("[[:r 1 2] [:w 1 3] [:r 1 3]]")])
 
 
-def run_test(test):
-    result = unittest.TestResult()
-    test.run(result)
-    return "".join(f"FAILED {test.id()}\n{trace}\n" for _, trace in result.errors + result.failures)
-
-
-def main():
-    suites = unittest.defaultTestLoader.loadTestsFromModule(sys.modules["__main__"])
-    tests = [test for suite in suites for test in suite
-             if any(part in test.id() for part in sys.argv[1:] or [""])]
-    with ThreadPoolExecutor(4) as pool:
-        failures = [text for text in pool.map(run_test, tests) if text]
-    print(*failures, f"{len(tests) - len(failures)} of {len(tests)} tests passed", sep="")
-    sys.exit(1 if failures or not tests else 0)
-
-
 if __name__ == "__main__":
-    main()
+    test_main.main(threads=4)

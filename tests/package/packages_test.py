@@ -9,6 +9,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 PACKAGES = pathlib.Path(os.environ["PACKAGES"])
 sys.path.insert(0, str(SOURCE / "tests/docs"))
@@ -103,4 +105,4 @@ class Debian(Unpacked, unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -6,6 +6,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "cmake/package/relink.py"
 
 
@@ -46,4 +48,4 @@ class Relink(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

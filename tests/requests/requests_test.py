@@ -9,6 +9,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 HERE = pathlib.Path(__file__).resolve().parent
 ORDEAL = os.path.abspath(sys.argv.pop(1))
 VALID, INVALID, VACUOUS, REFUSED, NO_ENVIRONMENT = 0, 1, 2, 254, 255
@@ -142,4 +144,4 @@ class Long(Requests):
             self.assertRegex(run.words, r"hold n\d→peers: affected 1 ")
 
 
-unittest.main()
+test_main.main()

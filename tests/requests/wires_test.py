@@ -15,6 +15,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 HERE = pathlib.Path(__file__).resolve().parent
 if os.getpid() != 1:
     unshare = ["unshare", *(["-Ur"] if os.geteuid() else []), "-nmpf", "--mount-proc", "--kill-child"]
@@ -287,4 +289,4 @@ class Long(Wires):
         self.assertEqual(run(*psql, "-c", "table paid").stdout, "1\n")
 
 
-unittest.main()
+test_main.main()

@@ -18,6 +18,8 @@ import threading
 import time
 import unittest
 
+import test_main
+
 LAB = pathlib.Path(os.environ["SSH_LAB"])
 ORDEAL = os.path.abspath(sys.argv.pop(1))
 CONFIG = str(LAB / "ssh_config")
@@ -571,7 +573,4 @@ class Long(Case):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(verbosity=2, exit=False).result
-    for test, reason in outcome.skipped:
-        print(f"skipped: {test.id()}: {reason}")
-    sys.exit(not outcome.wasSuccessful())
+    test_main.main()

@@ -19,6 +19,8 @@ import sys
 import tempfile
 import time
 
+import test_main
+
 HERE = pathlib.Path(__file__).resolve().parent
 disagreements = runpy.run_path(HERE.parent / "support/check_again.py")["disagreements"]
 SECONDS_MAX = 180
@@ -98,6 +100,7 @@ def main():
              if re.search(options.pattern, case.name) and (case.header["sample"] or not options.sample)]
     if not cases:
         sys.exit("No case matches.")
+    cases = test_main.shard_of(cases)
     passed = 0
     with tempfile.TemporaryDirectory() as top, concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         # Nodes may run as another user, who cannot read the source tree.
@@ -107,6 +110,8 @@ def main():
             print(text, flush=True)
             passed += good
     print(f"{len(cases) - passed} of {len(cases)} cases failed")
+    if all(case.missing() for case in cases):
+        return test_main.SKIPPED
     return 0 if passed == len(cases) else 1
 
 

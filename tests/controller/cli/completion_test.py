@@ -6,6 +6,7 @@ import shutil
 import subprocess
 import unittest
 
+import test_main
 from help_test import HELPS, ORDEAL, REFUSED, SOURCE, Case, Program, flags_of
 
 SCRIPTS = SOURCE / "cmake/package"
@@ -130,4 +131,4 @@ class Shells(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

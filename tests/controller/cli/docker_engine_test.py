@@ -14,6 +14,8 @@ import threading
 import unittest
 from typing import Any
 
+import test_main
+
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 REFUSED = 254
 MACHINE_LACKS = 255
@@ -203,4 +205,4 @@ class Projects(Fixture):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -9,6 +9,7 @@ import sys
 import tempfile
 import unittest
 
+import test_main
 from input_test import EXPERIMENT, REFUSED
 
 SOURCE = pathlib.Path(__file__).resolve().parents[3]
@@ -125,4 +126,4 @@ class ExamplesOfRun(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -16,6 +16,8 @@ import tempfile
 import unittest
 import xml.etree.ElementTree as ElementTree
 
+import test_main
+
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 REFUSED = 254
 PLAN = """\
@@ -428,4 +430,4 @@ class RealRun(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

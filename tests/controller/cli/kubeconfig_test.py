@@ -19,6 +19,8 @@ import threading
 import unittest
 from typing import Any
 
+import test_main
+
 ORDEAL = [os.path.abspath(os.environ["ORDEAL"]), "run", "--attach", "statefulset/db", "--system", "etcd",
           "--dry-run"]
 KUBECTL = os.environ.get("KUBECTL")
@@ -320,4 +322,4 @@ class Own(Fixture):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

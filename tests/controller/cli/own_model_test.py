@@ -9,6 +9,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 SOURCES = pathlib.Path(__file__).resolve().parents[3]
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 REGISTER = shlex.join([sys.executable, str(SOURCES / "docs/examples/models/register.py")])
@@ -121,4 +123,4 @@ class OwnModel(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -12,6 +12,8 @@ import threading
 import unittest
 from typing import Any
 
+import test_main
+
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 REFUSED = 254
 PODS = ["--env", "k8s", "--parallel", "3", "--image", "ordeal:test"]
@@ -107,4 +109,4 @@ class Parallel(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

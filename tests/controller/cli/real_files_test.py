@@ -4,8 +4,8 @@ The environment variable ORDEAL is the path of the program. The class Systems ne
 """
 import gzip
 import json
-import unittest
 
+import test_main
 from input_test import EXPERIMENT, REFUSED, Case, cap_memory, history, lines
 
 
@@ -210,4 +210,4 @@ for line in sys.stdin:
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

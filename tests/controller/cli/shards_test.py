@@ -13,6 +13,8 @@ import tempfile
 import unittest
 from typing import Any
 
+import test_main
+
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 REFUSED = 254
@@ -302,4 +304,4 @@ checks: [{measure: served, least: 1%}]
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

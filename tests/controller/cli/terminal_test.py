@@ -9,6 +9,8 @@ import tempfile
 import termios
 import unittest
 
+import test_main
+
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 STALE_READ = ("sim", "--plan", "plants/R9", "--seed", "1", "--stop-at-violation")
 
@@ -156,4 +158,4 @@ class Terminal(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

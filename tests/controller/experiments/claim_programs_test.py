@@ -7,6 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 ORDEAL = os.environ["ORDEAL"]
 CLAIMS = Path(__file__).resolve().parents[3] / "claims"
 
@@ -34,4 +36,4 @@ class Programs(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

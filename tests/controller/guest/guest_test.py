@@ -13,6 +13,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 ORDEAL = Path(os.environ["ORDEAL"]).resolve()
 HERE = Path(__file__).resolve().parent
 QEMU = shutil.which("qemu-system-x86_64")
@@ -315,4 +317,4 @@ class Faults(Guest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -1,8 +1,8 @@
 """The laziest wrong answers and unusual right ones, for each graded step of the simulated lessons."""
 import json
 import re
-import unittest
 
+import test_main
 from student import ORDEAL, ROOT, CourseTest, Student, edited
 
 
@@ -266,4 +266,4 @@ class Guarantees(CourseTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

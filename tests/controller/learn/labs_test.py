@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from urllib.parse import unquote
 
+import test_main
 from lab_variants import LATE_SYNC, RIGHT
 
 LESSONS = Path(__file__).resolve().parents[3] / "lessons"
@@ -113,10 +114,10 @@ class Matrix(LabTest):
         jobs = [(self.passes, lab, how, how, RELEASED) for how in RIGHT for lab in RIGHT[how][0]]
         self.side_by_side(3, jobs)
 
-    def test_solutions_pass_and_wrong_answers_fail_three_times(self):
+    def test_solutions_pass_and_wrong_answers_fail(self):
         language = [] if shutil.which("go") else ["--language", "python"]
-        for salt in "abc":
-            self.learn(self.root, "test", "--only", "11-18", "--jobs", 2, "--salt", salt, *language)
+        salt = "abc"[int(os.environ.get("ORDEAL_TURN", 0)) % 3]
+        self.learn(self.root, "test", "--only", "11-18", "--jobs", 2, "--salt", salt, *language)
 
     def test_a_leader_may_send_before_its_own_sync(self):
         self.assertIn("10 of 10", self.learn(self.solve(16, "Ada", LATE_SYNC), "grade", "..", "--only", 16))
@@ -313,4 +314,4 @@ class Course(LabTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -1,6 +1,6 @@
 """The laziest wrong answers and unusual right ones, for the lessons that run real processes."""
-import unittest
 
+import test_main
 from student import ROOT, CourseTest, edited
 
 UNKNOWN = "    except Exception as error:"
@@ -90,4 +90,4 @@ class Repair(CourseTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

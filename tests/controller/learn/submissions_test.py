@@ -6,9 +6,9 @@ import pathlib
 import shutil
 import subprocess
 import tarfile
-import unittest
 import zipfile
 
+import test_main
 from student import ORDEAL, CourseTest, Student, ordeal
 
 
@@ -198,4 +198,4 @@ class Grading(CourseTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -10,6 +10,7 @@ import sys
 import tempfile
 import unittest
 
+import test_main
 from browser import PROGRAM, Browser
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -368,4 +369,4 @@ if __name__ == "__main__":
     if not PROGRAM:
         print("skipped: the player was not tested, because chromium-headless-shell is not installed")
         sys.exit(77)
-    unittest.main()
+    test_main.main()

@@ -9,6 +9,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 ORDEAL = Path(os.environ["ORDEAL"]).resolve()
 NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
 # A start empties its store. It logs its settings and every header, and repeats them in its replies.
@@ -170,4 +172,4 @@ class Long(Toy):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

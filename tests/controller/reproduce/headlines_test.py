@@ -7,6 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 TOP = Path(__file__).parents[3]
 # By the code of an anomaly, without the order that its cycle needs.
 NAMES = {
@@ -133,4 +135,4 @@ class Headlines(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -13,6 +13,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 TOY = pathlib.Path(__file__).resolve().parents[2] / "tester" / "toy"
 PANTRY = pathlib.Path(__file__).resolve().parents[3] / "systems" / "pantry"
 TWO_ANOMALIES = pathlib.Path(__file__).resolve().parent / "two-anomalies"
@@ -263,4 +265,4 @@ class LongSearch(Search):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

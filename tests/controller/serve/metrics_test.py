@@ -20,6 +20,8 @@ import urllib.parse
 import urllib.request
 from typing import Any, Callable
 
+import test_main
+
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 DASHBOARD = pathlib.Path(__file__).resolve().parents[3] / "controller/serve/grafana/ordeal.json"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -264,4 +266,4 @@ if __name__ == "__main__":
     if "Dashboard" in sys.argv and shutil.which("prometheus") is None:
         print("skipped, because prometheus is not installed")
         sys.exit(77)
-    unittest.main()
+    test_main.main()

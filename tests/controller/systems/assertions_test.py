@@ -1,7 +1,7 @@
 """Nodes that write assertions in the format of the Antithesis SDKs."""
 import json
-import unittest
 
+import test_main
 from folders_test import FolderTest
 
 # It opens its file as the SDKs for Go, Python, Rust and C++ do.
@@ -101,4 +101,4 @@ say("always", secret, False, details={"login": "x" * 180 + secret})""",
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -7,6 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 disagreements = runpy.run_path(Path(__file__).parents[2] / "support/check_again.py")["disagreements"]
 
 # POST stores a line. GET / lists all, GET /latest the last 20, and GET /WORD finds one. With the argument
@@ -190,4 +192,4 @@ class Long(Commands):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -4,8 +4,8 @@ import os
 import pathlib
 import select
 import shutil
-import unittest
 
+import test_main
 from folders_test import FolderTest
 
 SOURCES = pathlib.Path(__file__).resolve().parents[3]
@@ -153,4 +153,4 @@ def change(op, answer):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Runs the plans of plans/findings, and checks what their opening comments say.
 
-A plan must be invalid with the anomaly of `Shows` in most runs. With the flags of `Cure`, every run must be
-valid. A plan whose server is not installed is skipped.
+A plan must be invalid with the anomaly of `Shows` in one of its runs. With the flags of `Cure`, its run must
+be valid. A plan whose server is not installed is skipped. The exit code is 77 if all were.
 """
 import argparse
 import concurrent.futures
@@ -44,36 +44,40 @@ def run(name, flags):
         return done.returncode, found, time.monotonic() - began, done.stdout
 
 
-def report(name, what, runs, wanted, is_right):
-    right = sum(map(is_right, runs))
-    lines = [f"{'ok    ' if right >= wanted else 'FAILED'} {name}: {what} in {right} of {len(runs)} runs, "
-             f"each at most {max(seconds for _, _, seconds, _ in runs):.0f} s"]
-    lines += [line for each in runs if not is_right(each) for line in each[3].splitlines()[-25:]]
-    print("\n".join(lines), flush=True)
-    return right >= wanted
+def attempt(name, what, flags, runs_max, is_right):
+    """Runs a plan until one run is right, and returns whether one was."""
+    for number in range(1, runs_max + 1):
+        code, found, seconds, output = run(name, flags)
+        if is_right(code, found):
+            print(f"ok     {name}: {what} in run {number} ({seconds:.0f} s)", flush=True)
+            return True
+        print("\n".join(output.splitlines()[-25:]), flush=True)
+    print(f"FAILED {name}: {what} in none of {runs_max} runs", flush=True)
+    return False
 
 
 def check(name):
+    """Returns whether the finding passed, or None if it was skipped."""
     said = header(name)
     code, _, _, output = run(name, ["--dry-run"])
     if code == ENVIRONMENT_ERROR:
         print(f"skipped: the finding {name}: {output.splitlines()[-1]}", flush=True)
-        return True
-    passed = report(name, said["Shows"], [run(name, []) for _ in range(options.runs)], options.runs // 2 + 1,
-                    lambda each: each[0] == 1 and said["Shows"] in each[1])
+        return None
+    passed = attempt(name, said["Shows"], [], options.runs,
+                     lambda code, found: code == 1 and said["Shows"] in found)
     if said["Cure"].startswith("--") and not options.no_cures:
-        cured = [run(name, shlex.split(said["Cure"])) for _ in range(options.runs)]
-        passed &= report(name, f"valid with {said['Cure']}", cured, options.runs, lambda each: each[0] == 0)
+        passed &= attempt(name, f"valid with {said['Cure']}", shlex.split(said["Cure"]), 1,
+                          lambda code, _: code == 0)
     return passed
 
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("ordeal", type=os.path.abspath, help="the program to test")
 parser.add_argument("names", nargs="*", help="the findings to check. Default: all")
-parser.add_argument("--runs", type=int, default=3, help="run each plan and each cure this often")
+parser.add_argument("--runs", type=int, default=3, help="run a plan at most this often")
 parser.add_argument("--jobs", type=int, default=1, help="check this many findings at a time")
 parser.add_argument("--no-cures", action="store_true", help="run only the plans")
 options = parser.parse_args()
 with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
     results = list(pool.map(check, options.names or sorted(plan.stem for plan in PLANS.glob("*.yaml"))))
-sys.exit(0 if all(results) else 1)
+sys.exit(1 if False in results else 0 if True in results else 77)

@@ -12,6 +12,8 @@ import tempfile
 import time
 import unittest
 
+import test_main
+
 # A correct register in files. A test adds a function `change` that sees each request and answer.
 CLIENT = """import fcntl, json, os, sys
 def perform(op):
@@ -291,4 +293,4 @@ perform = lambda op: ask(op) if op["node"] == "n1" else {"type": "fail", "error"
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

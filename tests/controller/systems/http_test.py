@@ -16,6 +16,7 @@ import unittest
 from collections.abc import Callable
 from typing import Any
 
+import test_main
 from folders_test import FolderTest
 
 SYSTEM = pathlib.Path(__file__).resolve().parents[3] / "systems" / "http"
@@ -297,4 +298,4 @@ server.serve_forever(0.05)
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

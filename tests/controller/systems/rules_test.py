@@ -1,6 +1,6 @@
 """The rules of the verdict that need real processes: private folders, clean stops, crashes and logs."""
-import unittest
 
+import test_main
 from folders_test import FolderTest
 
 
@@ -184,4 +184,4 @@ class Defaults(FolderTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

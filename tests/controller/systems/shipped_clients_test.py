@@ -10,6 +10,8 @@ import types
 import unittest
 from unittest import mock
 
+import test_main
+
 SYSTEMS = pathlib.Path(__file__).resolve().parents[3] / "systems"
 
 
@@ -252,4 +254,4 @@ class MembersWithDnsNames(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

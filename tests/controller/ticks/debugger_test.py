@@ -7,6 +7,7 @@ import sys
 import unittest
 from urllib.parse import urlsplit
 
+import test_main
 from own_node import FIGURE_8, ORDEAL, ROOT, NodeTest
 
 sys.path.append(str(ROOT / "tests/controller/player"))
@@ -158,4 +159,4 @@ class Debugger(NodeTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -2,8 +2,8 @@
 import json
 import re
 import shutil
-import unittest
 
+import test_main
 from own_node import ROOT, NodeTest
 
 STACK = """from node import Node
@@ -255,4 +255,4 @@ class Experiments(NodeTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -4,6 +4,7 @@ import re
 import shutil
 import unittest
 
+import test_main
 from own_node import COUNTER, FIGURE_8, NodeTest
 
 SEARCH = "--plan search.yaml --seeds 1..300 --jobs 1 --no-store"
@@ -198,4 +199,4 @@ class Misbehaviour(NodeTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

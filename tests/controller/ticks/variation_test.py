@@ -3,8 +3,8 @@ import os
 import re
 import subprocess
 import sys
-import unittest
 
+import test_main
 from own_node import COUNTER, NodeTest
 
 # Edits of the labs' solutions. No lab has a script for the first two.
@@ -119,4 +119,4 @@ class Long(NodeTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()
