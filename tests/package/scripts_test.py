@@ -8,6 +8,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
+import test_main
+
 SOURCE = Path(__file__).resolve().parents[2]
 
 # Each stand-in records its call, and fails if the call contains $FAIL.
@@ -18,9 +20,9 @@ echo "$call" >>"$CALLS"
 case $call in *"${FAIL:-nothing}"*) exit 1 ;; esac
 """
 CTEST = """case " $* " in
-  *" -N -L "*) ;;
   *" -N "*) echo '  Test  #1: raft_test' ;;
   *) echo "divisor ${ORDEAL_FUZZ_DIVISOR:-none}: $*" >>"$CALLS.sizes"
+     echo "<testcase name=a status=\\"${STATUS:-run}\\">" >"$2/results.xml"
      mkdir -p "$2/Testing/Temporary" && printf %s "${LOG:-}" >"$2/Testing/Temporary/LastTest.log" ;;
 esac"""
 LOG_WITH_SKIPS = """1/2 Test: disk_test
@@ -41,11 +43,12 @@ class Checkout(unittest.TestCase):
         self.root = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.root)
         for name in ["test", ".ci/run", "cmake/packages.sh", "environment.yml", ".ci/release",
+                     "CMakePresets.json", "tests/support/needs.sh", "tests/support/run_ctest",
                      "tests/support/skipped.awk"]:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / name, self.root / name)
         for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/apt-cache", "tools/renice",
-                     "build/dev/bin/ordeal", "bench/run",
+                     "tools/python3", "build/dev/bin/ordeal", "bench/run",
                      "tests/style", "tests/style_test.py", "tests/package/use_archive",
                      "tests/docker/engine", "tests/k8s/campaigns",
                      "tests/controller/sim/same_everywhere", "tests/controller/systems/all",
@@ -77,19 +80,18 @@ class Checkout(unittest.TestCase):
 class TestScript(Checkout):
     def test_ci_runs_every_label_and_the_deeper_parts(self):
         self.shell(".ci/run")
-        for label in ["unit", "sim", "campaign", "integration", "docker", "threads", "core"]:
+        for label in ["unit", "sim", "campaign", "integration", "docker", "threads", "core", "slow"]:
             self.assertIn(f"-L ^{label}$", self.calls)
         for call in ["style", "run --check", "campaigns build/dev/bin", "use_archive"]:
             self.assertIn(call, self.calls)
-        left_out = self.calls.split("-L ^unit$ -E ")[1].split()[0]
-        self.assertIn(f"-R {left_out}\n", self.calls)
+        self.assertIn("tests/due/main.py --status", self.calls)
         self.assertNotIn("^long$", self.calls)
 
-    def test_long_repeats_the_shortened_programs_at_full_size(self):
+    def test_a_named_part_runs_the_shortened_programs_at_full_size(self):
         sizes = self.root / "calls.sizes"
         self.shell(".ci/run")
         self.assertRegex(sizes.read_text(), r"divisor 10: .*\^unit")
-        self.shell("./test --long")
+        self.shell("./test unit")
         self.assertRegex(sizes.read_text(), r"divisor none: .*\^unit")
 
     def test_a_part_in_the_background_shows_its_output_and_its_skips(self):
@@ -112,7 +114,7 @@ class TestScript(Checkout):
         summary = self.shell("./test --deep").split("=== time\n")[1]
         for name, call in [("style", "style \n"), ("linters' tests", "style_test.py"),
                            ("bench", "run --check"), ("archive", "use_archive"),
-                           ("slow", "-R ^(checkers_package_test"), ("threads, TSan", "-L ^threads$"),
+                           ("slow", "-L ^slow$"), ("threads, TSan", "-L ^threads$"),
                            ("core, ASan+UBSan", "-L ^core$"), ("build tests", "cmake --build build/dev")]:
             self.assertEqual(self.calls.count(call), 1, call)
             self.assertRegex(summary, rf"(?m)^{re.escape(name)}( +\d+:\d\d){{4}}$")
@@ -145,14 +147,26 @@ class TestScript(Checkout):
         self.assertIn("These exist: raft_test", self.shell("./test unit raft", 254))
         self.assertIn("unknown argument 'raft_test'", self.shell("./test raft_test", 254))
 
-    def test_only_long_lints_unchanged_files(self) -> None:
-        self.shell(".ci/run")
-        self.assertNotIn("style --all", self.calls)
-        self.shell("./test --long")
-        self.assertIn("style --all", self.calls)
+    def test_one_program_that_skips_everything_has_not_passed(self):
+        shown = self.shell("./test unit raft_test", 77, STATUS="notrun", LOG=LOG_WITH_SKIPS)
+        self.assertIn("mounting needs root", shown.split("=== skipped\n")[1])
 
-    def test_long_passes_without_long_tests(self):
-        self.assertIn("No test has the label long", self.shell("./test --long"))
+    def test_edited_sources_compile_alone_until_a_whole_part_runs(self):
+        edited = self.root / "build/dev/edited.txt"
+        self.shell("git init -q && touch a.cc b.cc c.h && ./test unit raft_test")
+        self.assertEqual(edited.read_text().split(), ["a.cc", "b.cc"])
+        os.utime(edited, (0, 0))
+        self.shell("rm b.cc && ./test unit raft_test")
+        self.assertEqual(edited.stat().st_mtime, 0)
+        self.shell("./test unit")
+        self.assertEqual(edited.read_text().split(), [])
+
+    def test_cmake_configures_again_only_for_other_settings(self):
+        self.stand_in("tools/cmake", "touch -d 2000-01-01 build/dev/build.ninja build/dev/CMakeCache.txt")
+        for before, configures in [(":", True), (":", False), ("echo >>CMakePresets.json", True),
+                                   ("touch build/dev/CMakeCache.txt", True)]:
+            self.shell(f"{before}; ./test unit raft_test")
+            self.assertEqual("--preset" in self.calls, configures, before)
 
 
 class Races(unittest.TestCase):
@@ -280,4 +294,4 @@ class Release(Checkout):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()
