@@ -1,8 +1,8 @@
 """The runs, schedules, nodes and models of commit f5a45a16 keep their verdicts."""
 import json
 import shlex
-import unittest
 
+import test_main
 from release import RELEASE_F5A45A16, read_json, rows
 from results_test import Compared
 
@@ -51,4 +51,4 @@ class Stored(Compared):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

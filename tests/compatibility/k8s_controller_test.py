@@ -14,6 +14,8 @@ import threading
 import unittest
 import urllib.parse
 
+import test_main
+
 OBJECTS = json.loads(
     (pathlib.Path(__file__).resolve().parent / "0.2/k8s/base.json").read_text()
 )
@@ -192,4 +194,4 @@ class OldManifests(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

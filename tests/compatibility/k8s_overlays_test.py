@@ -7,9 +7,10 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
+
+import test_main
 
 HERE = pathlib.Path(__file__).resolve().parent
 MANIFESTS = HERE.parents[1] / "k8s"
@@ -219,8 +220,10 @@ class Overlays(unittest.TestCase):
                 )
 
 
-if __name__ == "__main__":
+def setUpModule():
     if shutil.which("kubectl") is None:
-        print("skipped, because kubectl is not installed")
-        sys.exit(77)
-    unittest.main()
+        raise unittest.SkipTest("kubectl is not installed")
+
+
+if __name__ == "__main__":
+    test_main.main()

@@ -1,7 +1,7 @@
 """A lab that a student solved with 0.4 keeps its points."""
 import json
-import unittest
 
+import test_main
 from release import RELEASE_0_4, read_json
 from results_test import Compared, fields, members, plain_values
 
@@ -27,4 +27,4 @@ class Lab(Compared):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -6,10 +6,10 @@ import re
 import subprocess
 import sys
 import tempfile
-import unittest
 import urllib.error
 import urllib.request
 
+import test_main
 from release import DIRECT, ENVIRONMENT, ORDEAL, OnCopy, get, read_json, read_until, rows
 
 TOKEN = "t" * 32
@@ -112,4 +112,4 @@ if __name__ == "__main__":
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
         print({"node": scrape_node, "agent": scrape_agent}[sys.argv[2]]())
     else:
-        unittest.main()
+        test_main.main()

@@ -40,7 +40,7 @@ struct Release {
 inline auto releases() {
   return ::testing::Values(Release{"0.1", 9, 128, 27, 146}, Release{"0.2", 18, 196, 106, 156},
                            Release{"0.3", 44, 302, 4, 161}, Release{"0.4", 57, 382, 57, 173},
-                           Release{"0.4/f5a45a16", 17, 46, 8, 4});
+                           Release{"0.4/f5a45a16", 17, 46, 8, 4}, Release{"0.4/ba5029ff", 15, 6, 2, 3});
 }
 
 }  // namespace ordeal::test

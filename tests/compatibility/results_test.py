@@ -4,9 +4,9 @@ import html
 import json
 import re
 import shutil
-import unittest
 from xml.etree import ElementTree
 
+import test_main
 from release import RELEASE, RELEASE_0_4, OnCopy, get, read_json, rows
 
 BUILD = "0.1.0 8772543b"
@@ -290,4 +290,4 @@ class HiddenCommands(OnCopy):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

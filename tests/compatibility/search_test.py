@@ -2,9 +2,9 @@
 import shutil
 import signal
 import subprocess
-import unittest
 
-from release import ENVIRONMENT, ORDEAL, RELEASE_0_4, RELEASE_F5A45A16
+import test_main
+from release import ENVIRONMENT, ORDEAL, RELEASE_0_4, RELEASE_BA5029FF, RELEASE_F5A45A16
 from results_test import Compared
 
 COMMAND = "search", "--system", "notebook", "--rate", "20", "--seed", "1", "--store", "searched"
@@ -40,18 +40,24 @@ class Searched(Compared):
 
 class SearchWithTrials(Searched):
     release = RELEASE_F5A45A16
+    plan_count = 4
 
     def test_the_same_command_continues_with_the_same_findings(self):
         self.assert_continues()
 
     def test_the_plans_of_its_problems_are_accepted(self):
         plans = list(self.search.glob("problems/*.yaml"))
-        self.assertEqual(len(plans), 4)
+        self.assertEqual(len(plans), self.plan_count)
         for plan in plans:
             finished = self.ordeal("run", "--plan", plan, "--dry-run", exit_code=None)
             if finished.returncode != 0 and "cannot be done here" in finished.stderr:
                 self.skipTest(finished.stderr)
             self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+
+
+class SearchOfBa5029ff(SearchWithTrials):
+    release = RELEASE_BA5029FF
+    plan_count = 1
 
 
 class Search(Searched):
@@ -75,4 +81,4 @@ class Search(Searched):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

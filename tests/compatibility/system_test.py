@@ -14,6 +14,8 @@ import sys
 import tempfile
 import unittest
 
+import test_main
+
 RELEASE = pathlib.Path(__file__).resolve().parent / "0.2"
 LEDGER = RELEASE / "ledger"
 DEPOT = RELEASE.with_name("0.4") / "depot"
@@ -116,8 +118,8 @@ class SystemTest(unittest.TestCase):
 
 class ShippedSystems(SystemTest):
     def test_old_files_and_shipped_names_take_the_old_options(self):
-        for release in RELEASE, RELEASE.with_name("0.3"), DEPOT.parent, DEPOT.with_name("f5a45a16"):
-            self.check_systems(release)
+        for release in "0.2", "0.3", "0.4", "0.4/f5a45a16", "0.4/ba5029ff":
+            self.check_systems(RELEASE.parent / release)
 
     def check_systems(self, release):
         lines = (release / "systems.txt").read_text().splitlines()
@@ -335,4 +337,4 @@ class RolesAndSteps(SystemTest):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()

@@ -13,6 +13,8 @@ import tarfile
 import tempfile
 import unittest
 
+import test_main
+
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
 ORDEAL = pathlib.Path(os.environ["ORDEAL"]).absolute()
@@ -111,4 +113,4 @@ class Commit(Case):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    test_main.main()
