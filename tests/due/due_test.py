@@ -137,10 +137,12 @@ class Results(Clone):
         self.assertIn("results.tsv:1: ", self.said)
         self.assertEqual((self.root / TABLE).read_text(), "<<<<<<< HEAD\n")
 
-    def test_a_merged_table_from_windows_keeps_the_later_result(self):
-        write_table(self.root, {"1": Row("a", "failed", time="2027"), "2": Row("a", "passed", time="2026")})
+    def test_a_merged_table_from_windows_keeps_the_later_result_and_the_last_pass(self):
+        passed = Row("a", "passed", time="2026", passes=1, passed_time="2026")
+        write_table(self.root, {"1": Row("a", "failed", time="2027"), "2": passed})
         self.write(TABLE, "\ufeff" + (self.root / TABLE).read_text().replace("\n", "\r\n"))
-        self.assertEqual(self.results(), {"a": "failed"})
+        self.assertEqual(read_table(self.root)["a"],
+                         dataclasses.replace(passed, result="failed", time="2027"))
 
 
 class Endings(Clone):
@@ -173,6 +175,7 @@ class Endings(Clone):
         self.jobs(a={"minutes": 40}, b="true")
         self.assertEqual(self.start(), ["b"])
         self.assertIn("The longest is a, with --due 41", self.said)
+        self.start(code=77)
 
     def test_two_jobs_run_side_by_side(self):
         self.jobs(a={"command": "echo >../../pipe", "alone": False},
@@ -186,6 +189,13 @@ class Order(unittest.TestCase):
         old = Due(Job("old", "", 1), Row("old", time="2026"), Urgency.OLD)
         self.assertEqual([candidates([old, changed], now, 900) for now in (539, 541, 841)],
                          [[changed, old], [old, changed], []])
+
+    def test_a_short_run_notices_a_hang_and_tries_its_fix_first(self):
+        job = Job("a", "", 9)
+        self.assertLess(Due(job, Row("a", "passed", seconds=300), Urgency.OLD).limit_seconds, 20 * 60)
+        hung = Due(job, Row("a", "failed", time="2027", seconds=1800), Urgency.MAYBE_FIXED)
+        new = Due(Job("b", "", 1), Row("b"), Urgency.NEW)
+        self.assertEqual(candidates([new, hung], 0, 12 * 60), [hung, new])
 
     def test_a_companion_needs_no_build_and_does_not_delay_a_job_that_runs_alone(self):
         jobs = Job("alone", "", 1, alone=True), Job("unbuilt", "", 1), Job("long", "", 5), Job("short", "", 1)

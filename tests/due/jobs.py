@@ -63,6 +63,8 @@ def jobs_of_entry(name: str, properties: dict) -> Iterator[Job]:
               [f"tests/{folder}", folder, *FOLDERS_OF_TESTS.get(folder, []), *(REAL_RUNS if is_real else [])],
               needs=label, build=f"{PROGRAMS} tests_{label}",
               alone=properties.get("RUN_SERIAL", False) or properties.get("PROCESSORS", 1) > 1)
+    if label == "docker":
+        job.command = f"tests/docker/engine tests/docker/probe && {job.command}"
     if name not in SHARDS:
         yield job
     for shard in range(1, SHARDS.get(name, 0) + 1):

@@ -85,7 +85,10 @@ def summarise(rows: list[Row], repository: Repository) -> None:
 
 
 def show_status(options: argparse.Namespace, repository: Repository) -> int:
-    table = rows_of(list_jobs(ROOT)) if (ROOT / "build/dev/build.ninja").exists() else read_table(ROOT)
+    if options.since is not None:  # for a release, which must not miss a job that has no row yet
+        table = rows_of(list_jobs(Checkout(repository).folder))
+    else:
+        table = rows_of(list_jobs(ROOT)) if (ROOT / "build/dev/build.ninja").exists() else read_table(ROOT)
     shown = rows = [table[name] for name in sorted(matching(list(table), options.patterns))]
     if options.since is not None:
         later = repository.commits_after(options.since)
@@ -120,19 +123,22 @@ def run_jobs(options: argparse.Namespace, repository: Repository) -> int:
 
     budget = math.inf if options.long else 60 * options.due - RESERVED_SECONDS
     runner = Runner(repository, checkout, began, budget)
+    too_long = [due for due in waiting if runner.now() + due.expected_seconds > budget]
     runner.run(waiting)
 
-    print(f"\nResults of this run: {counts_of(runner.results)}. Commit {TABLE} to keep them.")
+    print(f"\nResults of this run: {counts_of(runner.results)}.")
+    if runner.results:
+        print(f"Commit {TABLE} to keep them.")
     for row in runner.results:
         if row.result != "passed":
             print(f"{row.result}: {row.job}: {row.note}")
-    if too_long := [due for due in waiting if due.expected_seconds > budget]:
+    if too_long:
         longest = max(too_long, key=lambda due: due.expected_seconds)
         print(f"Jobs that need more time than this run had: {len(too_long)}. The longest is "
               f"{longest.job.name}, with --due {math.ceil(longest.expected_seconds / 60) + 1}.")
     summarise([row for row in read_table(ROOT).values() if row.job in chosen], repository)
     results = {row.result for row in runner.results}
-    return 1 if "failed" in results else SKIPPED if results == {"skipped"} else 0
+    return 1 if "failed" in results else 0 if results & {"passed", "partial"} else SKIPPED
 
 
 def main() -> int:

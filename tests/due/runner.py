@@ -7,7 +7,7 @@ import time
 from checkout import Checkout, Command
 from repository import Repository
 from schedule import JOBS_AT_A_TIME, Due, candidates, companion
-from table import NONE, Row, read_table, write_table
+from table import NONE, Row, add_row, read_table, write_table
 from watchdog import POLL_SECONDS
 
 SKIPPED = 77
@@ -57,6 +57,8 @@ class Runner:
         finally:
             for command, due in self.running.items():
                 self.abandon(command, due)
+            for command in self.running:
+                command.stop()
 
     def is_ready(self, due: Due) -> bool:
         return due.job.needs in self.installed and (not due.job.build or due.job.build in self.builds)
@@ -114,9 +116,11 @@ class Runner:
             time.sleep(POLL_SECONDS)
 
     def abandon(self, command: Command, due: Due) -> None:
-        """The job keeps its old result. Its time grows, so that it does not start too late again."""
-        self.store(dataclasses.replace(due.row, seconds=max(due.row.seconds, round(command.seconds()))))
-        command.stop()
+        """The job keeps its old result. An estimate that was too low grows."""
+        seconds = round(command.seconds())
+        note = f"a later run was stopped after {seconds} s" if due.row.result == "passed" else due.row.note
+        seconds = due.row.seconds if due.row.is_measured else max(due.row.seconds, seconds)
+        self.store(due.row, dataclasses.replace(due.row, seconds=seconds, note=note))
         self.say("stopped", f"{due.job.name}, which stays due")
 
     def record(self, due: Due, command: Command, result: str, note: str, seconds: int) -> None:
@@ -125,12 +129,17 @@ class Runner:
                                   time=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), note=note or NONE)
         if result == "passed":
             row.passes, row.passed_commit, row.passed_time = row.passes + 1, row.commit, row.time
-        self.store(row)
+        self.store(due.row, row)
         self.results.append(row)
         if result == "failed":
             note += f". See {command.log.relative_to(self.repository.root)}"
         self.say(result, f"{row.job} ({seconds} s){': ' if note else ''}{note}")
 
-    def store(self, row: Row) -> None:
+    def store(self, old: Row, row: Row) -> None:
         # Read again, because a pull may have brought other rows meanwhile.
-        write_table(self.repository.root, read_table(self.repository.root) | {row.job: row})
+        rows = read_table(self.repository.root)
+        # The row that this run began with is replaced even if another machine's clock dated it later.
+        if rows.get(row.job) == old:
+            del rows[row.job]
+        add_row(rows, row)
+        write_table(self.repository.root, rows)

@@ -28,13 +28,17 @@ class Due:
 
     @property
     def expected_seconds(self) -> float:
+        if self.row.result == "failed":  # it may have ended at once, or hung
+            return 60 * self.job.minutes
         measured = 1.2 * self.row.seconds
-        return measured if self.row.result in ("passed", "partial") else max(measured, 60 * self.job.minutes)
+        return measured if self.row.is_measured else max(measured, 60 * self.job.minutes)
 
     @property
     def limit_seconds(self) -> float:
         """Only ends a job that hangs, and must spare one on a slow machine."""
-        return max(1800, 4 * 60 * self.job.minutes)
+        if self.row.is_measured:
+            return max(600, 2 * 60 * self.job.minutes, 3 * self.row.seconds)
+        return max(1200, 3 * 60 * self.job.minutes)
 
 
 def urgency_of(job: Job, row: Row, repository: Repository) -> Urgency | None:
@@ -55,9 +59,11 @@ def due_jobs(jobs: list[Job], rows: dict[str, Row], repository: Repository) -> l
 
 
 def candidates(waiting: list[Due], now: float, budget: float) -> list[Due]:
-    """The jobs that should end in time, with the one that is due most first."""
+    """The jobs that should end in time, with the most urgent one first."""
     def rank(due: Due) -> tuple[Urgency, str]:
-        has_priority = now + due.expected_seconds <= URGENT_SHARE * budget
+        # A failure must come first even in a short run, so it only has to start within the share.
+        needed = 0 if due.urgency == Urgency.MAYBE_FIXED else due.expected_seconds
+        has_priority = now + needed <= URGENT_SHARE * budget
         return due.urgency if has_priority else Urgency.OLD, due.row.time
 
     return sorted((due for due in waiting if now + due.expected_seconds <= budget), key=rank)

@@ -1,7 +1,7 @@
 """The committed table, which has the latest result of each job. README.md describes its columns."""
 
 import os
-from dataclasses import astuple, dataclass, fields
+from dataclasses import astuple, dataclass, fields, replace
 from pathlib import Path
 
 TABLE = "tests/due/results.tsv"
@@ -25,6 +25,11 @@ class Row:
     passed_time: str = NONE
     note: str = NONE
 
+    @property
+    def is_measured(self) -> bool:
+        """Whether `seconds` is the time of a whole run."""
+        return self.result in ("passed", "partial")
+
 
 COLUMNS = [column.name for column in fields(Row)]
 
@@ -36,8 +41,15 @@ def parse_row(cells: list[str]) -> Row:
     return row
 
 
+def add_row(rows: dict[str, Row], row: Row) -> None:
+    """Of two rows for one job, which a merge can leave, the later result and the later pass count."""
+    both = row, rows.get(row.job, row)
+    passed = max(both, key=lambda each: each.passed_time)
+    rows[row.job] = replace(max(both, key=lambda each: each.time), passes=passed.passes,
+                            passed_commit=passed.passed_commit, passed_time=passed.passed_time)
+
+
 def read_table(root: Path) -> dict[str, Row]:
-    """Of two rows for one job, which a merge can leave, the later result counts."""
     path = root / TABLE
     rows: dict[str, Row] = {}
     for number, line in enumerate(path.read_text("utf-8-sig").splitlines() if path.exists() else [], 1):
@@ -49,8 +61,7 @@ def read_table(root: Path) -> dict[str, Row]:
         except ValueError:
             raise Refusal(f"{TABLE}:{number}: this is not a row of the table. Delete the line, and its job "
                           "runs again.") from None
-        if row.time >= rows.get(row.job, row).time:
-            rows[row.job] = row
+        add_row(rows, row)
     return rows
 
 

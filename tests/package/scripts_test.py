@@ -135,6 +135,7 @@ class TestScript(Checkout):
         self.assertEqual(summary.splitlines(), [
             "disk_test Disk.Fills: mounting needs root", "overlays_test: because kubectl is not installed",
             "the lab needs root", "", "passed, with the skips above"])
+        self.assertIn("nothing has passed", self.shell("./test k8s", 77))
 
     def test_one_program_is_built_and_run_alone(self):
         self.shell("./test unit raft_test")

@@ -15,7 +15,7 @@ def setUpModule():
     if "NO_KERNEL" in os.environ: raise unittest.SkipTest("no kernel")
 class A(unittest.TestCase):
     def test_fails(self): self.fail()
-    def test_passes(self): pass
+    def test_passes(self): print(os.environ.get("SAYS"), flush=True)
     def test_skips(self): self.skipTest("no root")
 test_main.main(threads=int(os.environ.get("THREADS", 1)))
 """
@@ -42,6 +42,9 @@ class Skips(unittest.TestCase):
         for threads in "1", "2":
             for arguments, code in ("-k skips", 77), ("-k skips -k passes", 0), ("-k skips -k fails", 1):
                 self.assertEqual(self.ctest(arguments, THREADS=threads), (code, ["A.test_skips: no root"]))
+
+    def test_a_case_may_skip_a_part_of_itself(self):
+        self.assertEqual(self.ctest("-k passes", SAYS="skipped: LMDB"), (0, ["LMDB"]))
 
     def test_each_case_is_in_one_shard(self):
         self.assertEqual([self.ctest(ORDEAL_TEST_SHARD=f"{shard}/3")[0] for shard in (1, 2, 3)], [1, 0, 77])

@@ -31,6 +31,11 @@ def shard_of(cases: list) -> list:
 class Result(unittest.TextTestResult):
     has_pass = False
 
+    def startTest(self, test):
+        super().startTest(test)
+        if self.showAll:
+            self.stream.writeln()  # so that a `skipped: ` that the case prints begins its line
+
     def addSuccess(self, test):
         super().addSuccess(test)
         self.has_pass = True

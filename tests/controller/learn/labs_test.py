@@ -116,6 +116,8 @@ class Matrix(LabTest):
 
     def test_solutions_pass_and_wrong_answers_fail(self):
         language = [] if shutil.which("go") else ["--language", "python"]
+        if language:
+            print("skipped: the answers in Go, which is not installed")
         salt = "abc"[int(os.environ.get("ORDEAL_TURN", 0)) % 3]
         self.learn(self.root, "test", "--only", "11-18", "--jobs", 2, "--salt", salt, *language)
 
