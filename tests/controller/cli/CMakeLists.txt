@@ -28,7 +28,7 @@ set_tests_properties(real_systems_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FI
 
 set(shards_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shards_test.py)
 ordeal_add_test(NAME shards_test COMMAND ${shards_test} Sim Experiments)
-set_tests_properties(shards_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 600 COST 1000)
+set_tests_properties(shards_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS slow TIMEOUT 600 COST 1000)
 if(ORDEAL_ROCKSDB)
   ordeal_add_test(NAME shards_run_test COMMAND ${shards_test} Real)
   set_tests_properties(shards_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 400
