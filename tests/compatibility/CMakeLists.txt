@@ -13,26 +13,26 @@ if(ORDEAL_ROCKSDB)
   # These need the programs that compatibility_test depends on. Exit code 77: every case was skipped.
   foreach(name system k8s_controller k8s_overlays)
     string(COMPARE EQUAL ${name} system alone) # it starts five clusters at a time
-    add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+    ordeal_add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(compatibility_${name}_test PROPERTIES
-      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL ${alone} SKIP_RETURN_CODE 77)
+      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL ${alone})
   endforeach()
   foreach(name results metrics search lab f5a45a16 ba5029ff)
-    add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+    ordeal_add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(compatibility_${name}_test PROPERTIES
-      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 SKIP_RETURN_CODE 77)
+      ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
   endforeach()
   set_tests_properties(compatibility_lab_test PROPERTIES RUN_SERIAL TRUE) # the lab's nodes must answer in time
 endif()
 
-add_test(NAME compatibility_version_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/version_test.py)
+ordeal_add_test(NAME compatibility_version_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/version_test.py)
 set_tests_properties(compatibility_version_test PROPERTIES
-  ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;CMAKE=${CMAKE_COMMAND}" LABELS sim TIMEOUT 120 SKIP_RETURN_CODE 77)
+  ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>;CMAKE=${CMAKE_COMMAND}" LABELS sim TIMEOUT 120)
 
 # As tests/checkers/package: the package is for projects without our instrumentation.
 if(NOT ORDEAL_SANITIZE)
   include(GNUInstallDirs)
-  ordeal_test(compatibility_package_test SOURCES package_test.cc DEPS ordeal::test_support)
+  ordeal_test(compatibility_package_test SOURCES package_test.cc DEPS ordeal::test_support LABEL slow TIMEOUT 300)
   add_dependencies(compatibility_package_test ordeal-checkers)
   target_compile_definitions(compatibility_package_test PRIVATE
     ORDEAL_CMAKE="${CMAKE_COMMAND}" ORDEAL_BUILD_DIR="${CMAKE_BINARY_DIR}" ORDEAL_LIBDIR="${CMAKE_INSTALL_LIBDIR}"

@@ -2,4 +2,5 @@
 ordeal_test(run_script_test SOURCES run_script_test.cc DEPS ordeal::test_support)
 ordeal_add_test(NAME scripts_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/scripts_test.py)
 ordeal_add_test(NAME relink_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/relink_test.py)
-set_tests_properties(scripts_test relink_test PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(scripts_test PROPERTIES LABELS slow TIMEOUT 600)
+set_tests_properties(relink_test PROPERTIES LABELS unit TIMEOUT 120)

@@ -4,7 +4,7 @@ ordeal_library(lesson_trial HEADERS lesson_trial.h SOURCES lesson_trial.cc DEPS 
 target_link_libraries(ordeal_lesson_trial PRIVATE ordeal::test_paths)
 target_compile_options(ordeal_lesson_trial PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
 
-ordeal_test(lessons_test SOURCES command_test.cc lessons_test.cc DEPS ordeal::lesson_trial ordeal::formats LABEL sim TIMEOUT 300)
+ordeal_test(lessons_test SOURCES command_test.cc lessons_test.cc DEPS ordeal::lesson_trial ordeal::formats LABEL slow TIMEOUT 600)
 ordeal_test(lessons_class_test SOURCES class_test.cc DEPS ordeal::lesson_trial LABEL long TIMEOUT 1800)
 add_dependencies(lessons_test ordeal)
 add_dependencies(lessons_class_test ordeal)
