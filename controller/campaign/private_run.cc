@@ -80,6 +80,7 @@ verdict::Decision masked(verdict::Decision decision, const env::Secrets& secrets
   for (Unchecked& entry : decision.unchecked) entry.text = masked(entry.text, secrets);
   for (report::RoundResult& round : decision.rounds) {
     round.fault = masked(round.fault, secrets);
+    round.name = masked(round.name, secrets);
     round.why = masked(round.why, secrets);
   }
   if (!decision.agreement.ok())

@@ -110,6 +110,7 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
   for (Unchecked& entry : record.unchecked) rename(entry.text);
   for (RoundResult& round : record.rounds) {
     rename(round.fault);
+    rename(round.name);
     rename(round.why);
     for (RoundExit& exit : round.exits) rename(exit.node);
   }

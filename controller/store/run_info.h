@@ -212,6 +212,7 @@ struct RoundResult {
   bool data_checked = false;  ///< false: `anomalies` may lack some of the data, or no checker looks at data
   std::vector<RoundAnomaly> anomalies;
   std::vector<RoundExit> exits;
+  std::string name = {};  ///< "kill db", with any seed. Empty in a verdict that an earlier release stored
 };
 
 /// verdict.json.

@@ -154,6 +154,7 @@ static void json_fields(JsonFields& json, RoundResult& round) {
   json.word("outcome", round.outcome, RoundOutcome::kFailed, round_outcome_name);
   json.field("number", round.number);
   json.field("fault", round.fault);
+  json.field_if_set("name", round.name);
   json.field("why", round.why);
   json.field("began_ns", round.began);
   json.field("healed_ns", round.healed);

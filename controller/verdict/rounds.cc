@@ -30,6 +30,7 @@ class RoundTable {
 
   std::vector<RoundResult> judge(const Decision& decision) && {
     for (const FaultRecord& fault : facts_.faults) add_fault(fault);
+    for (RoundResult& round : rounds_) round.name = round_name(facts_, round);
     for (const report::TimeBounds& restart : restart_times(facts_)) {
       if (RoundResult* round = round_at(restart.earliest)) round->ended = restart.earliest;
     }

@@ -78,6 +78,10 @@ void judge_commands(const RoundFacts& facts, Decision& decision);
 void explain_undecided_commands(Decision& decision);
 [[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);
 
+// round_names.cc
+/// Such as "kill db" or "partition isolate-one leader". It does not depend on the seed.
+[[nodiscard]] std::string round_name(const RoundFacts& facts, const report::RoundResult& round);
+
 // rounds.cc
 /// Requires: the decision has its verdict.
 [[nodiscard]] std::vector<report::RoundResult> judge_rounds(const RoundFacts& facts,
