@@ -1,6 +1,7 @@
 // Whole campaigns on real processes, as a user starts them.
 
 #include "tests/integration/leftovers.h"
+#include "tests/integration/needs_namespaces.h"
 #include "tests/paths.h"
 #include "tests/support/program.h"
 
@@ -18,6 +19,8 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
 
+using Campaign = NeedsNamespaces;
+
 std::string plan(const std::string& name) {
   return std::string(ORDEAL_SOURCE_DIR) + "/plans/" + name;
 }
@@ -28,7 +31,7 @@ int simulated(const std::string& name) {
   return run.exit_code;
 }
 
-TEST(Campaign, PausedLockHolderLosesAnUpdateUnlessItIsFenced) {
+TEST_F(Campaign, PausedLockHolderLosesAnUpdateUnlessItIsFenced) {
   const TemporaryDirectory store;
   const auto run = [&](const char* fencing) {
     return run_program(
@@ -42,7 +45,7 @@ TEST(Campaign, PausedLockHolderLosesAnUpdateUnlessItIsFenced) {
   EXPECT_EQ(fenced.exit_code, 0) << fenced.out << fenced.err;
 }
 
-TEST(Campaign, QuickPlanIsValidAndLeavesOnlyTheStore) {
+TEST_F(Campaign, QuickPlanIsValidAndLeavesOnlyTheStore) {
   const TemporaryDirectory store;
   const Leftovers leftovers;
   const Finished run =
@@ -65,7 +68,7 @@ TEST(Campaign, QuickPlanIsValidAndLeavesOnlyTheStore) {
   EXPECT_EQ(check.exit_code, 0) << check.out << check.err;
 }
 
-TEST(Campaign, LeadershipAndMembersAreMovedAndBroughtBack) {
+TEST_F(Campaign, LeadershipAndMembersAreMovedAndBroughtBack) {
   const TemporaryDirectory store;
   const Finished run =
       run_program({"ordeal", "run", "--plan", plan("members.yaml"), "--store", store.path()}, seconds(180));
@@ -78,7 +81,7 @@ TEST(Campaign, LeadershipAndMembersAreMovedAndBroughtBack) {
     EXPECT_THAT(history, HasSubstr(std::string(R"("type":"ok","f":")") + f + "\"")) << f;
 }
 
-TEST(Campaign, DirectedPlanFindsStaleReadsAndNamesThem) {
+TEST_F(Campaign, DirectedPlanFindsStaleReadsAndNamesThem) {
   const TemporaryDirectory store;
   const Finished run =
       run_program({"ordeal", "run", "--plan", plan("plants/R5.yaml"), "--store", store.path()}, seconds(300));
@@ -89,7 +92,7 @@ TEST(Campaign, DirectedPlanFindsStaleReadsAndNamesThem) {
   EXPECT_EQ(simulated("plants/R5.yaml"), run.exit_code);
 }
 
-TEST(Campaign, EndsAtTheFirstStaleRead) {
+TEST_F(Campaign, EndsAtTheFirstStaleRead) {
   const TemporaryDirectory store;
   const Finished run = run_program({"ordeal", "run", "--plan", plan("plants/R5.yaml"), "--stop-at-violation",
                                     "--time-limit", "10m", "--store", store.path()},
@@ -104,7 +107,7 @@ TEST(Campaign, EndsAtTheFirstStaleRead) {
   EXPECT_EQ(run_program({"ordeal", "check", latest}).exit_code, 1);
 }
 
-TEST(Campaign, InterruptHealsReadsAndReports) {
+TEST_F(Campaign, InterruptHealsReadsAndReports) {
   const TemporaryDirectory store;
   Program run({"ordeal", "run", "--time-limit", "10m", "--store", store.path()});
   ASSERT_TRUE(run.wait_for_text("partition", seconds(90)));

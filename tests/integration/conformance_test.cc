@@ -3,6 +3,7 @@
 // start and to elect before anything is asked of them: one was too short on a busy machine under a sanitizer.
 
 #include "checkers/formats/jsonl.h"
+#include "tests/integration/needs_namespaces.h"
 #include "tests/support/program.h"
 
 #include <fmt/format.h>
@@ -18,6 +19,8 @@ using std::chrono::seconds;
 using ::testing::ElementsAreArray;
 using ::testing::IsEmpty;
 using ::testing::Not;
+
+using Conformance = NeedsNamespaces;
 
 constexpr const char* kHead = R"(version: 1
 name: conformance
@@ -81,7 +84,7 @@ void expect_alike(const std::string& plan, const std::vector<std::string>& fault
 
 // Client i asks node i + 1. A leader that is cut off does not know what becomes of a write; once it has
 // noticed it takes none.
-TEST(Conformance, OfALeaderThatIsCutOff) {
+TEST_F(Conformance, OfALeaderThatIsCutOff) {
   expect_alike(
       R"(time_limit: 12s
 node: {election-timeout: 1500ms, heartbeat: 100ms}
@@ -104,7 +107,7 @@ faults:
        "cas \"c\" fail"});
 }
 
-TEST(Conformance, OfNodesThatAreDeadOrStandStill) {
+TEST_F(Conformance, OfNodesThatAreDeadOrStandStill) {
   expect_alike(R"(time_limit: 12s
 node: {election-timeout: 500ms, heartbeat: 50ms}
 workload:
@@ -125,7 +128,7 @@ faults:
                {"write \"a\" fail", "write \"b\" ok", "write \"d\" ok", "write \"c\" info"});
 }
 
-TEST(Conformance, OfAMajorityThatIsDead) {
+TEST_F(Conformance, OfAMajorityThatIsDead) {
   expect_alike(R"(time_limit: 10s
 node: {election-timeout: 500ms, heartbeat: 50ms}
 workload:
@@ -142,7 +145,7 @@ faults:
                {"write \"a\" fail", "write \"b\" ok"});
 }
 
-TEST(Conformance, OfMembersThatLeaveAndOfWhatTheClusterDeclines) {
+TEST_F(Conformance, OfMembersThatLeaveAndOfWhatTheClusterDeclines) {
   // What is left when n2 is gone and n3 is dead is no majority of two: nobody can be made a member again.
   expect_alike(R"(time_limit: 18s
 node: {election-timeout: 500ms, heartbeat: 50ms}
