@@ -1,4 +1,4 @@
-# Random partitions, kills and pauses for one minute. This is the plan of `./run` without arguments. The faults target
+# Random partitions, kills and pauses for one minute. This is the plan of a plain `ordeal run`. The faults target
 # the leader more often than other nodes. docs/formats/plan.md explains each setting.
 version: 1
 name: default

@@ -18,8 +18,8 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr std::array<std::string_view, 8> kVerdictCommands = {"run",        "search", "sim",       "check",
-                                                              "experiment", "claims", "maelstrom", "merge"};
+constexpr std::array<std::string_view, 10> kVerdictCommands = {
+    "run", "search", "sim", "check", "experiment", "claims", "maelstrom", "merge", "tour", "compare"};
 
 /// CLI11 would read 0042 as octal.
 std::string as_decimal(std::string text) {
@@ -44,6 +44,7 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
   if (!gives_verdict || !inner.empty() || name == "list" || name == "report") return;
   command.add_flag("--json", results.json,
                    "Print the result as JSON, and send all other output to standard error.");
+  if (name == "compare") return;  // It has no test that could fail.
   add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
       ->check([](const std::string& text) { return text.empty() ? "is empty" : ""; });
 }

@@ -7,6 +7,7 @@
 #include "controller/campaign/maelstrom_flags.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/cli/list_command.h"
+#include "controller/compare/tour.h"
 #include "controller/env/places.h"
 #include "controller/experiments/runner/claim_folder.h"
 #include "controller/learn/grade_formats.h"
@@ -81,6 +82,7 @@ ValueChoices named_choices(std::string_view command, std::string_view option) {
   if (option == "--plan" || option == "PLAN") return {campaign::shipped_plans()};
   if (option == "--system") return {campaign::shipped_systems()};
   if (option == "--protocol") return choices_of(protocol_rows(), &ProtocolRow::name);
+  if (option == "protocols") return {compare::tour_protocols()};
   if (option == "--plant") return also_choose("none", choices_of(env::all_plants(), &Plant::id));
   if (option == "--workload") return choices_of(workload_names());
   if (option == "--fencing") return choices_of(kFencingNames);

@@ -10,7 +10,8 @@ using ExampleTable = std::map<std::string_view, std::vector<HelpExample>>;
 ExampleTable examples_of_testing() {
   return {
       {"",
-       {{"ordeal run", "Test five built-in nodes for 60 seconds."},
+       {{"ordeal tour", "Compare four protocols under five faults."},
+        {"ordeal run", "Test five built-in nodes for 60 seconds."},
         {"ordeal sim --plant R5 --seeds 1..100", "Find a planted bug in the simulator. It needs no root."},
         {"ordeal init mydb", "Begin to test your own database."},
         {"ordeal learn", "List the lessons of the course."}}},
@@ -19,6 +20,9 @@ ExampleTable examples_of_testing() {
         {"ordeal run plants/R9 --stop-at-violation", "Catch the stale read of a planted bug."},
         {"ordeal run --system mydb",
          "Test the system in the folder mydb, which `ordeal init mydb` creates."}}},
+      {"tour",
+       {{"ordeal tour", "Compare the protocols as real processes on this machine."},
+        {"ordeal tour redlock --env sim", "Simulate only the lock, with and without fencing."}}},
       {"init",
        {{"ordeal init mydb", "Create the folder mydb."}, {"ordeal run --system mydb", "Test that system."}}},
       {"doctor",
@@ -60,6 +64,10 @@ ExampleTable examples_of_the_rest() {
         {"ordeal check history.jsonl --model sequential", "Check a file against a model of your choice."},
         {"ordeal check history.jsonl --report report.html --minimise minimal.jsonl",
          "Explain a violation, and reduce the history to a few operations."}}},
+      {"compare",
+       {{"ordeal sim tour/redlock-unfenced --name before", "Make a run that loses an update."},
+        {"ordeal sim tour/redlock --name after", "Make a run with the fix."},
+        {"ordeal compare store/before/latest store/after/latest", "Show what the fix has changed."}}},
       {"convert",
        {{"ordeal convert store/latest --to edn --output history.edn",
          "Write the latest run for Jepsen's tools."},
@@ -95,10 +103,11 @@ ExampleTable examples_of_the_rest() {
 }  // namespace
 
 std::vector<HelpGroup> command_groups() {
-  return {{"Test a system", {"run", "init", "doctor"}},     {"Search for bugs", {"search", "sim", "merge"}},
-          {"Report a bug", {"replay", "shrink", "export"}}, {"Check a history", {"check", "convert"}},
-          {"Test a claim", {"experiment", "claims"}},       {"Learn", {"learn", "maelstrom"}},
-          {"Look at results", {"serve", "player"}},         {"Other commands", {"list", "image"}}};
+  return {
+      {"Test a system", {"run", "tour", "init", "doctor"}}, {"Search for bugs", {"search", "sim", "merge"}},
+      {"Report a bug", {"replay", "shrink", "export"}},     {"Check a history", {"check", "convert"}},
+      {"Test a claim", {"experiment", "claims"}},           {"Learn", {"learn", "maelstrom"}},
+      {"Look at results", {"compare", "serve", "player"}},  {"Other commands", {"list", "image"}}};
 }
 
 std::vector<HelpGroup> flag_groups(std::string_view command) {

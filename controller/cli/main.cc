@@ -4,6 +4,7 @@
 #include "controller/campaign/guest/init.h"
 #include "controller/cli/command_line.h"
 #include "controller/cli/commands.h"
+#include "controller/cli/compare_command.h"
 #include "controller/cli/completion.h"
 #include "controller/cli/experiment_command.h"
 #include "controller/cli/kubernetes.h"
@@ -70,6 +71,8 @@ int run_program(int argc, char** argv) {
   const std::vector<std::string> words(argv, argv + argc);
   std::function<int()> chosen;
   add_run_command(app, words, chosen);
+  add_tour_command(app, words, chosen);
+  add_compare_command(app, chosen);
   add_search_command(app, words, chosen);
   add_replay_command(app, chosen);
   add_shrink_command(app, words, chosen);

@@ -13,7 +13,7 @@ namespace ordeal::cli {
 /// The worst rounds, within so many columns. Without a limit, all rounds and their whole reasons.
 [[nodiscard]] std::string rounds_text(const std::vector<report::RoundResult>& rounds,
                                       std::optional<std::size_t> columns);
-/// For standard output. The built-in nodes get it only with --verbose.
+/// For standard output.
 [[nodiscard]] std::string rounds_text(const campaign::RunResult& result);
 
 }  // namespace ordeal::cli

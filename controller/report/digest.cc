@@ -91,6 +91,8 @@ Slices slice(const HistoryTable& history, const std::vector<DigestOperation>& op
   return slices;
 }
 
+}  // namespace
+
 LatencyFigures latency_figures(const std::vector<DigestOperation>& operations) {
   std::vector<std::int64_t> values;
   for (const DigestOperation& operation : operations) {
@@ -101,8 +103,6 @@ LatencyFigures latency_figures(const std::vector<DigestOperation>& operations) {
   return {values.size(), nanoseconds(quantile(values, 50)), nanoseconds(quantile(values, 95)),
           nanoseconds(quantile(values, 99)), nanoseconds(values.back())};
 }
-
-}  // namespace
 
 Digest digest(const HistoryTable& history, std::size_t slices_max) {
   Digest result;

@@ -46,6 +46,9 @@ struct LatencyFigures {
   Duration longest;
 };
 
+/// Of those that belong to the load.
+[[nodiscard]] LatencyFigures latency_figures(const std::vector<DigestOperation>& operations);
+
 struct Digest {
   Duration end;  ///< time of the last line
   std::uint32_t lanes = 0;

@@ -61,6 +61,10 @@ RoundCells round_cells(const RoundResult& round) {
           std::string(round_outcome_name(round.outcome))};
 }
 
+std::string round_cell(const RoundResult& round, std::string_view column) {
+  return round_cells(round).at(std::ranges::find(kRoundColumns, column) - kRoundColumns.begin());
+}
+
 std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds) {
   std::ranges::stable_sort(rounds, std::greater(), [](const RoundResult& round) {
     std::uint64_t own = 0;

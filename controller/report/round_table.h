@@ -17,6 +17,8 @@ using RoundCells = std::array<std::string, kRoundColumns.size()>;
 
 /// None is empty, and none has a control character.
 [[nodiscard]] RoundCells round_cells(const RoundResult& round);
+/// Requires: `column` is one of kRoundColumns.
+[[nodiscard]] std::string round_cell(const RoundResult& round, std::string_view column);
 /// By outcome, then by harm, then by the time to recover.
 [[nodiscard]] std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds);
 /// "12 rounds: 1 failed, 11 passed".

@@ -31,6 +31,15 @@ faults:
     - {at: 13s, for: 1s, fault: pause, target: db-1}
     - {at: 16s, for: 1s, fault: kill, target: db}
 """
+CUT_FROM_DB = """\
+version: 1
+time_limit: 16s
+load: {concurrency: 4, rate: 20}
+faults:
+  events:
+    - {at: 2s, for: 2s, fault: clock, shape: jump-forward, target: db}
+    - {at: 8s, for: 3s, fault: partition, target: worker, to: db, reject: true}
+"""
 FAULTS_IN_WRITES = """\
 version: 1
 time_limit: 24s
@@ -171,6 +180,15 @@ class LongShop:
         self.use_orders_client()
         self.set_mode("safe")
         self.run_shop(0)
+
+    def test_comparison_marks_the_round_that_the_fix_changed(self):
+        self.use_orders_client()
+        self.ordeal(1, *self.run_arguments(CUT_FROM_DB), "--name", "before")
+        self.set_mode("safe")
+        self.ordeal(0, *self.run_arguments(CUT_FROM_DB), "--name", "after")
+        said = self.ordeal(0, "compare", "store/before/latest", "store/after/latest")
+        self.assertRegex(said, r"(?m)^\* +partition worker to db with reject +failed: lost +passed$")
+        self.assertRegex(said, r"(?m)^ +clock jump-forward db +\d+% +\d+%$")
 
     def test_exiting_worker_is_valid_and_its_restarts_are_counted(self):
         self.use_orders_client()

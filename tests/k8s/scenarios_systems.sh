@@ -62,3 +62,14 @@ http_service() {
   if grep -r tangerine-4711 store said; then false; fi
   eventually nothing_left
 }
+
+tour() {
+  "$ordeal" tour --env k8s --namespace "$namespace" --image "$image" --seed 1 > said 2>&1
+  says 'linearizable +yes +yes +\(no\)'
+  says 'every update kept .* yes +\(no\)'
+}
+
+tour_by_job() {
+  "$ordeal" tour redlock --env k8s --controller job --namespace "$namespace" --image "$image" --seed 1 > said 2>&1
+  says 'every update kept +yes +\(no\)'
+}

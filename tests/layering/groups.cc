@@ -22,6 +22,7 @@ struct Member {
 // The groups of controller/README.md. The first match counts.
 constexpr std::array kMembers = {
     Member{"controller/cli", Group::kApplication},
+    Member{"controller/compare", Group::kApplication},
     Member{"controller/experiments", Group::kApplication},
     Member{"controller/learn", Group::kApplication},
     Member{"controller/report/experiments", Group::kApplication},

@@ -33,6 +33,7 @@ TEST(RunScript, LeavesThePathsToTheCaller) {
     EXPECT_EQ(finished.out, tree.path() + "\n" + elsewhere.path() + "\nrun --plan mine.yaml\n")
         << finished.err;
   }
+  EXPECT_TRUE(run_program({tree.path() + "/run"}).out.ends_with("\ntour\n"));
 }
 
 }  // namespace

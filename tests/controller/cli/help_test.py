@@ -100,13 +100,13 @@ class Examples(Case):
     def try_example(self, words):
         # These take long, or need more than this test may use. They are parsed, with all validators.
         only_parsed = ("run", "search", "replay", "shrink", "export", "serve", "doctor", "image", "maelstrom")
-        if words[0] in only_parsed or "--plant" in words:
+        if words[0] in only_parsed or "--plant" in words or words == ["tour"]:
             error = self.ordeal(*words, "--not-a-flag", codes=[REFUSED]).stderr
             self.assertIn("The following argument was not expected: --not-a-flag\n", error)
         elif words[:2] == ["claims", "run"]:
             self.ordeal(*words, *([] if "--env" in words else ["--env", "sim"]), "--dry-run")
         else:
-            finds = "--minimise" in words or words == ["learn", "check"]
+            finds = "--minimise" in words or "tour/redlock-unfenced" in words or words == ["learn", "check"]
             self.ordeal(*words, codes=[int(finds)])
 
     def test_all(self):
