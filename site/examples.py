@@ -22,6 +22,9 @@ class Example:
 
 def examples(search_seconds: int) -> list[Example]:
     return [
+        Example("The tour", "Four protocols meet the same five faults, here in the simulator.",
+                "tour --env sim --seed 1", (0,),
+                {"Read the comparison": "*/2*/comparison.html"}),
         Example("A stale read", "A Raft leader measures its lease on the wall clock, which jumps back.",
                 "sim --plan plants/R9 --seed 1", (1,),
                 {"Watch it in the player": "R9/2*/player.html", "Read the report": "R9/2*/report.html"}),

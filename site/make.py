@@ -15,7 +15,7 @@ SOURCE = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(SOURCE / "cmake/package"))
 import relink  # type: ignore[import]  # noqa: E402
 
-FILES = ["README.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "LICENSE"]
+FILES = ["README.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "LICENSE", "docker/README.md", "k8s/README.md"]
 MARK = ".ordeal-site"  # Only a folder with this file is replaced.
 Navigation = list[dict[str, "str | Navigation"]]
 
@@ -56,6 +56,7 @@ def navigation(stage: Path) -> Navigation:
 def make_site(ordeal: Path, work: Path, search_seconds: int) -> Path:
     stage, site, runs = work / "pages", work / "site", work / "runs"
     stage_pages(stage)
+    shutil.copy(SOURCE / "site/site.css", stage)
     (stage / examples.PAGE).write_text(examples.run_all(ordeal, runs, search_seconds), encoding="utf-8")
     added = {"docs_dir": str(stage), "site_dir": str(site), "nav": navigation(stage)}
     settings = (SOURCE / "site/mkdocs.yml").read_text(encoding="utf-8")

@@ -9,6 +9,7 @@ theme:
   palette:
     - {media: "(prefers-color-scheme: light)", scheme: default, primary: black, accent: red}
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: black, accent: red}
+extra_css: [site.css]
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences

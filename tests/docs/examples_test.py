@@ -19,7 +19,7 @@ import unittest
 import test_main
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-DETERMINISTIC = ("sim", "check", "convert")
+DETERMINISTIC = ("sim", "check", "convert", "compare")
 FIRST_PAGES = ("README.md", "docs/getting-started.md")
 SUMMARY = ("linearizable:", "availability:", "operations:", "faults:", "verdict:", "report:")
 
@@ -87,7 +87,8 @@ class RealRuns(unittest.TestCase):
             printed = execute([os.path.abspath(os.environ["ORDEAL"]), *words[1:]], folder).stdout
         ends = [text.partition("load ended; healing\n")[2].splitlines() for text in (shown, printed)]
         for lines in ends:
-            self.assertLessEqual(len(lines), 15, printed)
+            table = next(i for i, line in enumerate(lines) if line.startswith("round "))
+            self.assertLessEqual(len(lines[:table] + lines[lines.index("", table):]), 15, printed)
             self.assertLessEqual(max(map(len, lines)), 120, printed)
             self.assertNotIn("...", lines)
         labels = [{line.split(":")[0] for line in lines if re.match(r"[a-z]+: ", line)} for lines in ends]
@@ -147,6 +148,16 @@ class Examples(unittest.TestCase):
         usage = execute([os.path.abspath(os.environ["ORDEAL"]), "--help"], ROOT).stdout
         for command in commands:
             self.assertRegex(usage, rf"(?m)^ +{command} ")
+
+    def test_guide_to_comparing_runs(self):
+        self.check_page("docs/guides/compare.md")
+
+    def test_the_readme_counts_the_findings_as_their_page_does(self):
+        own = (ROOT / "docs/findings.md").read_text(encoding="utf-8").split("\n## ")[1]
+        found = len(re.findall(r"(?m)^\| `", own.split("\n### ")[0]))
+        new = re.search(r"These (\w+) findings seem new", own)[1]
+        self.assertIn(f"[found {found} failures](docs/findings.md) in real systems, of which {new} seem new",
+                      (ROOT / "README.md").read_text(encoding="utf-8"))
 
     def test_simulator_guide(self):
         self.check_page("docs/guides/simulator.md")

@@ -72,6 +72,18 @@ class Site(unittest.TestCase):
         self.assertTrue(steps[1] < steps[0] == steps[2] < steps[3], steps)
         self.assertIn("Violation", self.browser.text("#story"))
 
+    def test_nothing_is_cut_off_on_the_front_page_or_in_the_comparison(self):
+        cut_off = """[...document.querySelectorAll('html, pre > code, .md-typeset__scrollwrap, td')]
+            .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.innerText)"""
+        [comparison] = self.root.rglob("comparison.html")
+        for width in 400, 1366:
+            self.browser.call("Emulation.setDeviceMetricsOverride", width=width, height=900,
+                              deviceScaleFactor=1, mobile=False)
+            for page in "index.html", comparison.relative_to(self.root):
+                with self.subTest(width=width, page=page):
+                    self.browser.open(f"{self.url}{page}")
+                    self.assertEqual(self.browser.evaluate(cut_off), [])
+
     def test_it_has_the_lessons_without_their_solutions(self):
         self.assertTrue(list(self.root.glob("lessons/13-*/lesson.html")))
         self.assertEqual(list(self.root.glob("lessons/*/solution*")), [])
