@@ -25,11 +25,14 @@ inline constexpr std::string_view kNoBaseline = "no-baseline";
 
 class StallTimes {
  public:
+  StallTimes() = default;
   explicit StallTimes(const HistoryTable& history) {
     for (const std::size_t line : nemesis_lines(history, kStalled))
       stalls_.emplace_back(history.time(line) - Duration(detail_number(history.op(line).value, "ns")),
                            history.time(line));
   }
+
+  void add(Duration from, Duration to) { stalls_.emplace_back(from, to); }
 
   /// Whether the controller lost a quarter of this time, and at least half a second.
   [[nodiscard]] bool disturb(Duration from, Duration to) const {

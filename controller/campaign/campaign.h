@@ -36,6 +36,7 @@ struct CampaignOptions {
   /// It does not measure the disk, kills its nodes in the end, and gets no report if it is valid.
   bool is_brief = false;
   bool records_replies = false;  ///< also if it is attached, where they may hold real data
+  bool plays_control = true;     ///< see control_run.h. A brief run never does
   double check_seconds = 120;    ///< for the checkers together
 
   // Only inside a guest. Such a run leaves its report to the host, and saves no data.

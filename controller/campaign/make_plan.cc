@@ -66,6 +66,8 @@ void choose_nemesis(const std::string& text, Plan& plan) {
   }
   if (!plan.random_faults) plan.random_faults = default_plan().random_faults;
   plan.random_faults->kinds = split_commas(text);
+  plan.random_faults->outage = Duration();
+  plan.random_faults->overtime = false;
 }
 
 Status choose_fencing(const PlanOptions& options, Plan& plan) {
@@ -102,6 +104,18 @@ void adapt_expectations(const PlanOptions& options, const std::string& given, Pl
   } else if (options.nemesis || !plan_says(given, "expect.faults")) {
     plan.expect_faults = faults_expected(plan);  // Those of the file are not asked for any more.
   }
+}
+
+/// Only an application's default plan gets long outages, and only its default time limit grows for them.
+void add_long_outages(const PlanOptions& options, const std::string& system_plan, Plan& plan) {
+  if (!plan.random_faults || options.nemesis || plan.system.is_attached) return;
+  RandomFaults& random = *plan.random_faults;
+  if (!random.in_rounds || !random.follows_dependencies) return;
+  if (!plan_says(system_plan, "faults.random.outage") && std::ranges::count(random.kinds, "kill") > 0)
+    random.outage = kUsualOutage;
+  if (!plan_says(system_plan, "faults.random.overtime"))
+    random.overtime =
+        random.outage > Duration() && !options.time_limit && plan.time_limit == kApplicationTimeLimit;
 }
 
 /// A plan's name has stricter rules than a folder's.
@@ -258,6 +272,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   if (plan.random_faults && (made->given.empty() || options.nemesis) &&
       !plan_says(written, "faults.random.rounds"))
     plan.random_faults->in_rounds = can_play_random_rounds(plan);
+  if (made->given.empty()) add_long_outages(options, *system_plan, plan);
   adapt_expectations(options, written, plan);
   adapt_keys(options, made->given, plan);
   if (!says("workload.mix")) fit_mix_to_protocol(plan);

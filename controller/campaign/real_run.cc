@@ -3,6 +3,7 @@
 #include "checkers/driver/driver.h"
 #include "common/text_parts.h"
 #include "controller/campaign/assertion_log.h"
+#include "controller/campaign/control_run.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/log_lines.h"
@@ -24,11 +25,13 @@
 #include "controller/report/node_names.h"
 #include "controller/report/report.h"
 #include "controller/run/acknowledged_writes.h"
+#include "controller/run/command_terms.h"
 #include "controller/run/parts.h"
 #include "controller/store/dead_runs.h"
 #include "controller/store/live.h"
 #include "controller/store/machine.h"
 #include "controller/systems/holders.h"
+#include "controller/verdict/control.h"
 #include "controller/verdict/rules.h"
 #include "os/clocks.h"
 #include "os/files.h"
@@ -343,6 +346,21 @@ class Campaign {
     driven_ = env::drive(loop, cluster, hooks);
   }
 
+  /// Plays a control if the run needs one, and returns the line that it has added to the stored history.
+  std::optional<Op> control(const report::ReportInput& input, const verdict::Decision& decision) {
+    if (!uses_commands(options_.plan)) return std::nullopt;
+    std::optional<Plan> plan = verdict::plan_control({options_.plan, input.history, input.info}, decision);
+    if (!plan) return std::nullopt;
+    const auto keep_alive = [&] { recorder_->progress(summary_.progress, os::monotonic_now()); };
+    Op line =
+        verdict::control_line(options_.plan, input.history,
+                              play_control(options_, *std::move(plan), run_.path(), observer_, keep_alive));
+    report::remove_live(run_.path());
+    recorder_->append({&line, 1});
+    observer_.checking(recorder_->events());
+    return line;
+  }
+
   Result<RunResult> judge() {
     if (const std::string reach = reach_text(components_of(options_.plan, summary_.application));
         !reach.empty() && !options_.is_brief)
@@ -376,6 +394,12 @@ class Campaign {
         return concluded.error();
     }
     verdict::Decision decision = decide_run(&options_.plan, input);
+    if (const std::optional<Op> line = control(input, decision)) {
+      Status added = recorder_->failure() ? Status(*recorder_->failure()) : input.history.add(*line);
+      if (added.ok() && masks_.any()) added = history->add(*line);
+      if (!added.ok()) return added.error();
+      decision = decide_run(&options_.plan, input);
+    }
     if (masks_.any()) input.history = *std::move(history);
     if (decision.verdict == report::RunVerdict::kInvalid && !options_.plan.maelstrom)
       input.log_lines = quote_logs(run_.path(), input.history, input.info.node_names, decision.rounds);
@@ -457,6 +481,10 @@ Status write_beginning(const CampaignOptions& options, const report::RunDirector
 }
 
 Result<report::RunDirectory> create_run(const CampaignOptions& options, Observer& observer) {
+  if (options.plan.control) {
+    if (Status made = report::make_store_folder(options.store); !made.ok()) return made.error();
+    return report::RunDirectory(options.store, report::file_names::kControl);
+  }
   const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, os::now().wall);
   if (!swept.empty()) observer.note(NoteKind::kSetup, report::to_text(swept));
   return report::Store(options.store).create(options.plan.name, os::now().wall);

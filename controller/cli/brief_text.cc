@@ -9,6 +9,7 @@
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
 #include "controller/results/verdict_text.h"
+#include "controller/run/command_terms.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -111,6 +112,17 @@ std::string step_rows(const Witness& witness, bool numbered) {
   return fit_output(out, 4) + omission_row(witness.stuck.size() - shown);
 }
 
+/// What `write` printed for a right write, and for the first wrong one of each kind.
+std::string reply_rows(const Finding& finding) {
+  std::string out;
+  for (const Value& example : detail_list(finding.details, "examples")) {
+    if (const std::string reply = detail_text(example, "reply"); !reply.empty())
+      out += fmt::format("  the reply to a {} write: {}\n", terminal_text(detail_text(example, "state")),
+                         brief_sentence(reply));
+  }
+  return fit_output(out, 4);
+}
+
 bool repeats_headline(const Witness& witness, const report::Headline& headline) {
   return witness.stuck.size() == 1 && headline.checker == "availability" &&
          headline.text.find(printable(witness.stuck.front().text)) != std::string::npos;
@@ -165,7 +177,8 @@ std::string violation_text(const report::VerdictRecord& verdict, const HistoryTa
   } else if (witness != nullptr && (history.empty() || !repeats_headline(*witness, headline))) {
     out += step_rows(*witness, /*numbered=*/history.empty());
   }
-  return out + "\n";
+  const Finding* finding = report::subject_of(verdict).finding;
+  return out + (finding != nullptr ? reply_rows(*finding) : "") + "\n";
 }
 
 std::string checks_text(const report::VerdictRecord& verdict) {
@@ -175,8 +188,9 @@ std::string checks_text(const report::VerdictRecord& verdict) {
     const bool is_subject = &finding == subject.finding;
     // The live checker only says when the load ended. Another checker tells the same violation.
     // Beside an outage or a crash, it matters that the answers were right.
-    const bool adds_nothing = finding.checker == "live" || (finding.verdict == Verdict::kValid &&
-                                                            verdict.headline.checker != "availability");
+    const bool adds_nothing = finding.checker == "live" ||
+                              (finding.verdict == Verdict::kValid && finding.checker != kControlResult &&
+                               verdict.headline.checker != "availability");
     if (verdict.verdict == report::RunVerdict::kInvalid && adds_nothing && !is_subject) continue;
     const std::string extent = extent_words(finding);
     const bool told = is_subject && (subject.witness != nullptr ||

@@ -46,6 +46,7 @@ struct RunCommandOptions {
   bool dry_run = false;     ///< say what would be done, and start nothing
   bool yes = false;         ///< use the user's nodes or machines without asking
   bool records_replies = false;
+  bool no_control = false;
   env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;
@@ -262,6 +263,7 @@ Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
   env::HandOver runs;
   if (is_verbose()) runs.flags.emplace_back("--verbose");
   if (options.records_replies) runs.flags.emplace_back("--record-replies");
+  if (options.no_control) runs.flags.emplace_back("--no-control");
   runs.dry_run = options.dry_run;
   runs.is_shard = options.shard.has_value();
   runs.exports_metrics = !options.metrics.address.empty();
@@ -325,6 +327,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       "--record-replies", options.records_replies,
       "With --attach, store the system's real replies to the requests that show a violation. They may "
       "hold real data.");
+  command.add_flag("--no-control", options.no_control,
+                   "Do not repeat the load without faults after a run of `commands` that had wrong writes or "
+                   "did not recover.");
   command.add_flag(
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");
@@ -378,6 +383,7 @@ int run_command(RunCommandOptions options) {
   run.store = options.store;
   run.check_seconds = options.check_seconds;
   run.argv = options.argv;
+  run.plays_control = !options.no_control;
   run.records_replies = options.records_replies;
   if (Status status = campaign::load_system(run); !status.ok()) return refuse_run(status.error());
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())

@@ -120,6 +120,17 @@ struct SystemPlan {
   friend bool operator==(const SystemPlan&, const SystemPlan&) = default;
 };
 
+/// What a control repeats of the run that it follows (controller/verdict/control.h).
+struct ControlPlan {
+  Duration length;                   ///< of the load, at least
+  std::uint64_t operations = 0;      ///< at least
+  std::vector<Duration> heals;       ///< from the start of the load: when the commands run as after a heal
+  std::optional<Duration> test_cut;  ///< the first run of `test` is ended after this time
+  bool holds_load = false;           ///< for a backlog, as rounds do
+
+  friend bool operator==(const ControlPlan&, const ControlPlan&) = default;
+};
+
 struct Plan {
   std::string name = "default";
   std::string protocol = "raft";
@@ -156,6 +167,7 @@ struct Plan {
   std::optional<bool> expect_lossless = {};
   /// For these causes the platform may end a container: kLivenessCause, kMemoryCause.
   std::vector<std::string> expect_restarts = {};
+  std::optional<ControlPlan> control = {};  ///< never set by a plan's text
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

@@ -167,6 +167,8 @@ std::string faults_part(const Plan& plan) {
     if (random.overlap != 1) out += fmt::format("    overlap: {}\n", random.overlap);
     if (random.in_rounds) out += "    rounds: true\n";
     if (random.follows_dependencies) out += "    dependencies: true\n";
+    if (random.outage > Duration()) out += fmt::format("    outage: {}\n", print_duration(random.outage));
+    if (random.overtime) out += "    overtime: true\n";
     if (!random.role.empty()) out += fmt::format("    role: {}\n", quoted_yaml(random.role));
   }
   if (plan.rounds_repeat != 1 && !plan.fault_events.empty())

@@ -157,8 +157,9 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
        list_field("targets", random.targets, read_target), range_field("gap", random.gap_min, random.gap_max),
        range_field("duration", random.duration_min, random.duration_max),
        integer_field("overlap", random.overlap), text_field("role", random.role),
-       boolean_field("dependencies", random.follows_dependencies),
-       boolean_field("rounds", random.in_rounds)});
+       boolean_field("dependencies", random.follows_dependencies), boolean_field("rounds", random.in_rounds),
+       duration_field("outage", random.outage), boolean_field("overtime", random.overtime)});
+  random.in_rounds = random.in_rounds || random.outage > Duration();
 }
 
 void read_when(const YamlNode& node, const std::string& path, FaultTrigger& into) {

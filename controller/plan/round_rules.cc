@@ -23,6 +23,17 @@ std::optional<PlanProblem> check_round_event(const FaultEvent& event, const std:
   return std::nullopt;
 }
 
+std::optional<PlanProblem> check_long_outages(const RandomFaults& random) {
+  constexpr Duration kOutageMax = seconds(3600);
+  if (random.outage > kOutageMax)
+    return PlanProblem{"faults.random.outage", "is too long; allowed: at most 1h"};
+  if (random.outage > Duration() && !random.follows_dependencies)
+    return PlanProblem{"faults.random.outage", "needs `dependencies: true`. Add that, or remove it"};
+  if (random.overtime && random.outage == Duration())
+    return PlanProblem{"faults.random.overtime", "applies only to long outages. Add `outage`, or remove it"};
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::uint32_t count_rounds(const Plan& plan) {
@@ -34,7 +45,16 @@ bool can_play_random_rounds(const Plan& plan) {
          plan.fault_events.empty() && plan.standing_faults.empty();
 }
 
+Duration longest_load(const Plan& plan) {
+  if (!plan.random_faults || !plan.random_faults->overtime) return plan.time_limit;
+  // A busy machine triples the wait for a recovery, and a restart may follow.
+  const Duration each = plan.random_faults->outage * 3 + plan.expect_recovery * 4 + plan.system.start_timeout;
+  return plan.time_limit + each * std::ssize(plan.system.roles);
+}
+
 std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan) {
+  if (auto problem = plan.random_faults ? check_long_outages(*plan.random_faults) : std::nullopt)
+    return problem;
   if (plan.random_faults && plan.random_faults->in_rounds && !can_play_random_rounds(plan))
     return PlanProblem{"faults.random.rounds",
                        "needs an external system, and cannot be combined with overlap, events or standing "

@@ -12,6 +12,14 @@ namespace ordeal {
 [[nodiscard]] std::uint32_t count_rounds(const Plan& plan);
 
 [[nodiscard]] std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan);
+/// The time limit of an application's default plan.
+inline constexpr Duration kApplicationTimeLimit = seconds(900);
+/// Clients usually retry for 10 to 30 s.
+inline constexpr Duration kUsualOutage = seconds(40);
+
+/// The time limit, and what long outages may add to it at most.
+[[nodiscard]] Duration longest_load(const Plan& plan);
+
 /// Whether RandomFaults::in_rounds may be set.
 [[nodiscard]] bool can_play_random_rounds(const Plan& plan);
 

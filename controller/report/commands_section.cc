@@ -33,6 +33,11 @@ SectionContent footprints_content(std::span<const Value> examples) {
     std::vector<std::string>& cells = rows.emplace_back(1, escape_html(place));
     for (const Value& example : examples) cells.push_back(marked_rows_html(example, place));
   }
+  if (std::ranges::any_of(examples, [](const Value& each) { return !detail_text(each, "reply").empty(); })) {
+    std::vector<std::string>& cells = rows.emplace_back(1, "the reply");
+    for (const Value& example : examples)
+      cells.push_back(fmt::format("<code>{}</code>", escape_html(detail_text(example, "reply"))));
+  }
   return {"Wrong writes beside a right one",
           cards_table("The rows that hold each write's mark, or refer to such a row. If a table is only best "
                       "effort, list it under <code>ignore</code>.",

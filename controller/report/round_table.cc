@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 
 namespace ordeal::report {
@@ -15,9 +16,10 @@ namespace {
 
 /// Only none is 0%, and only all is 100%.
 std::string served_cell(const RoundResult& round) {
-  if (round.requests == 0) return "-";
-  const std::uint64_t percent = 100 * round.served / round.requests;
-  return percent == 0 && round.served > 0 ? "<1%" : fmt::format("{}%", percent);
+  const std::optional<double> share = share_of_round(round);
+  if (!share) return "-";
+  const long percent = std::min(std::lround(*share * 1000) / 10, round.served < round.requests ? 99L : 100L);
+  return percent == 0 && *share > 0 ? "<1%" : fmt::format("{}%", percent);
 }
 
 std::string recovery_cell(const RoundResult& round) {
@@ -40,7 +42,7 @@ std::string data_cell(const RoundResult& round) {
 }
 
 std::string exits_cell(const RoundResult& round) {
-  std::string words;
+  std::string words = round.forced_stop ? "killed after its grace period" : "";
   for (const RoundExit& exit : round.exits) {
     words +=
         fmt::format("{}{} {}", words.empty() ? "" : ", ", terminal_text(exit.node), terminal_text(exit.fate));
@@ -50,6 +52,11 @@ std::string exits_cell(const RoundResult& round) {
 }
 
 }  // namespace
+
+std::optional<double> share_of_round(const RoundResult& round) {
+  if (round.served_share || round.requests == 0) return round.served_share;
+  return static_cast<double>(round.served) / static_cast<double>(round.requests);
+}
 
 RoundCells round_cells(const RoundResult& round) {
   return {std::to_string(round.number),

@@ -22,4 +22,7 @@ using RoundCells = std::array<std::string, kRoundColumns.size()>;
 /// "12 rounds: 1 failed, 11 passed".
 [[nodiscard]] std::string round_counts_words(const std::vector<RoundResult>& rounds);
 
+/// From 0 to 1, as the column `served` shows it. An earlier release stored only the counts of requests.
+[[nodiscard]] std::optional<double> share_of_round(const RoundResult& round);
+
 }  // namespace ordeal::report

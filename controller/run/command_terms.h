@@ -26,6 +26,10 @@ inline constexpr std::string_view kRightFootprint = "footprint";
 inline constexpr std::string_view kMarksSettled = "marks-settled";
 inline constexpr std::string_view kWorkStalled = "work-stalled";
 inline constexpr std::string_view kTestRun = "test-run";
+inline constexpr std::string_view kCommandRun = "command-run";
+inline constexpr std::string_view kErrorReplies = "error-replies";
+inline constexpr std::string_view kControlEnded = "control-ended";
+inline constexpr std::string_view kControlResult = "control";
 
 /// The place that stands for the output of `read`.
 inline constexpr const char* kReadPlace = "read";

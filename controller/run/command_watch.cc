@@ -28,6 +28,24 @@ void CommandWatch::ask(std::string_view f, Value value, Duration timeout, Now no
   own_.send({make_op({}, f, {}, std::move(value)), asked_, Purpose::kProbe, timeout}, now, output);
 }
 
+bool CommandWatch::lacks_a_node() const {
+  return std::ranges::any_of(nodes_.all(), [&](const auto& each) { return nodes_.is_excused(each.first); });
+}
+
+void CommandWatch::record_call(const char* command, const ExaminerClients::Request& request,
+                               std::string error, bool is_overdue, MonotonicTime now, RunOutput& output) {
+  Value::Map value{{"command", command},
+                   {"began", recorder_.since_start(request.sent).ns()},
+                   {"node", node_name(request.node)}};
+  if (is_overdue) {
+    value["overdue"] = true;
+    progress_ = Progress::kFailed;
+  }
+  Op line = make_op(kNemesisProcess, kCommandRun, {}, std::move(value));
+  line.error = std::move(error);
+  recorder_.append(std::move(line), now, output);
+}
+
 void CommandWatch::give_up(std::string_view code, std::string text) {
   tally_.blame(code, std::move(text));
   has_given_up_ = true;
@@ -47,7 +65,7 @@ void CommandWatch::set_up(Now now, RunOutput& output) {
   own_.send({make_op({}, kSetUpAgain, {}), next_entry(), Purpose::kProbe, timeout}, now, output);
 }
 
-void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime now) {
+void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
   is_setting_up_ = false;
   has_setup_ = reply.completion.error != "unsupported";
   const bool succeeded = !has_setup_ || reply.completion.type == OpType::kOk;
@@ -62,17 +80,20 @@ void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime
   }
   next_setup_ = now + kSetUpRest;
   if (!is_quiet_since(reply.request.sent)) return;
-  if (succeeded) owes_setup_ = false;
-  const bool is_late = reply.request.sent > healed_at_ + plan_.expect_recovery && !nodes_.starting_until(now);
-  if (succeeded || !is_late || has_given_up_) return;
-  owes_setup_ = false;
-  tally_.leave_unchecked("setup", "the recovery of `setup`, which kept failing after a heal: " + error);
+  if (is_starting(now)) setup_timed_from_ = now;
+  const bool is_late =
+      !succeeded && load_start_ && reply.request.sent > setup_timed_from_ + plan_.expect_recovery;
+  if (succeeded || is_late) owes_setup_ = false;
+  if (has_setup_ && load_start_)
+    record_call("setup", reply.request, error, is_late && !lacks_a_node(), now, output);
+  if (is_late && lacks_a_node())
+    tally_.leave_unchecked("setup", "the recovery of `setup`, which kept failing after a heal: " + error);
 }
 
 void CommandWatch::take_replies(MonotonicTime now, RunOutput& output) {
   for (const ExaminerClients::Reply& reply : own_.take_replies()) {
     if (reply.request.op.f == kSetUpAgain) {
-      take_setup(reply, now);
+      take_setup(reply, now, output);
       continue;
     }
     is_asking_ = false;
@@ -88,17 +109,32 @@ bool CommandWatch::run_starting(Now now, RunOutput& output) {
   return is_set_up() && run_baseline(now, output);
 }
 
+void CommandWatch::begin_recovery(MonotonicTime now) {
+  healed_at_ = setup_timed_from_ = now;
+  owes_setup_ = has_setup_;
+  progress_ = Progress::kOpen;
+  healed();
+}
+
+void CommandWatch::follow_control(const ControlPlan& control, MonotonicTime now) {
+  if (is_setting_up_ || next_heal_ == control.heals.size() ||
+      now < load_start_.value() + control.heals[next_heal_])
+    return;
+  ++next_heal_;
+  begin_recovery(now);
+}
+
 void CommandWatch::watch(Now now, bool no_fault, RunOutput& output) {
-  if (!no_fault && !is_fault_active_ && progress_ == Progress::kOpen)
+  load_start_ = load_start_.value_or(now.monotonic);
+  if (plan_.control) follow_control(*plan_.control, now.monotonic);
+  // Random rounds wait, so there only the examiner's restart of a failed round can come early.
+  const bool in_rounds = plan_.random_faults && plan_.random_faults->in_rounds;
+  if (!no_fault && !is_fault_active_ && progress_ == Progress::kOpen && !in_rounds)
     tally_.leave_unchecked(
         "recovery-time",
         "whether the commands' results recover from each fault, because the next fault came "
         "first and may have cured them. Make the gaps between faults longer");
-  if (std::exchange(is_fault_active_, !no_fault) && no_fault) {
-    healed_at_ = now.monotonic;
-    owes_setup_ = has_setup_;
-    healed();
-  }
+  if (std::exchange(is_fault_active_, !no_fault) && no_fault) begin_recovery(now.monotonic);
   if (is_fault_active_) progress_ = Progress::kOpen;
   take_replies(now.monotonic, output);
   set_up(now, output);

@@ -32,6 +32,8 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] bool has_given_up() const { return has_given_up_; }
   /// To be told after each step, from the beginning of the load on.
   void watch(Now now, bool no_fault, RunOutput& output);
+  /// Each command must work once more, as after a heal.
+  void begin_recovery(MonotonicTime now);
   [[nodiscard]] Progress progress() const { return progress_; }
   [[nodiscard]] virtual bool holds_load(MonotonicTime /*now*/) const { return false; }
   /// After the final recovery. True: it is over.
@@ -57,6 +59,15 @@ class CommandWatch : protected ExaminerPart {
   }
   /// An entry node that has served, and another one each time.
   [[nodiscard]] NodeId next_entry();
+  /// Whether the time for a recovery has not begun yet.
+  [[nodiscard]] bool is_starting(MonotonicTime now) const {
+    return nodes_.starting_until(now) || now < starts_until_;
+  }
+  /// Whether a fault may have removed a node for good.
+  [[nodiscard]] bool lacks_a_node() const;
+  /// Records a call of `setup` or `read`. `is_overdue`: the command has not recovered.
+  void record_call(const char* command, const ExaminerClients::Request& request, std::string error,
+                   bool is_overdue, MonotonicTime now, RunOutput& output);
   void give_up(std::string_view code, std::string text);
   /// Ends the wait after a heal. `has_waited`: the time until now counts as recovery.
   void settle(bool has_waited, MonotonicTime now, RunOutput& output);
@@ -65,11 +76,13 @@ class CommandWatch : protected ExaminerPart {
   Progress progress_ = Progress::kSettled;
   MonotonicTime healed_at_;
   MonotonicTime rest_until_;
-  NodeId asked_;  ///< by `ask`. Another node takes its place after a request that fails
+  MonotonicTime starts_until_;  ///< after a restart that the plan did not ask for
+  NodeId asked_;                ///< by `ask`. Another node takes its place after a request that fails
 
  private:
   void take_replies(MonotonicTime now, RunOutput& output);
-  void take_setup(const ExaminerClients::Reply& reply, MonotonicTime now);
+  void take_setup(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
+  void follow_control(const ControlPlan& control, MonotonicTime now);
   void set_up(Now now, RunOutput& output);
 
   ExaminerClients own_;
@@ -81,11 +94,14 @@ class CommandWatch : protected ExaminerPart {
   bool owes_setup_ = true;
   bool is_setting_up_ = false;
   MonotonicTime next_setup_;
+  MonotonicTime setup_timed_from_;
+  std::optional<MonotonicTime> load_start_;
+  std::size_t next_heal_ = 0;             ///< of a control
   std::optional<Duration> setup_length_;  ///< in the baseline
 };
 
 [[nodiscard]] std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool,
-                                                             Recorder& recorder);
+                                                             Recorder& recorder, FaultRunner& faults);
 [[nodiscard]] std::unique_ptr<CommandWatch> make_test_runs(const ExaminerPart& part, ClientPool& pool,
                                                            Recorder& recorder);
 

@@ -2,6 +2,7 @@
 
 #include "checkers/micro_op.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 
@@ -51,8 +52,9 @@ bool DiskRestarts::restart_next(MonotonicTime now, RunOutput& output) {
   const auto next = failed.upper_bound(restarted_);
   if (next == failed.end()) return false;
   const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
-  if (std::ranges::any_of(nodes_.all(), is_excused) || plan_.system.is_attached || has_own_workload(plan_) ||
-      old_reads_.empty()) {
+  const bool may_restart = std::ranges::none_of(nodes_.all(), is_excused) && !plan_.system.is_attached;
+  if (may_restart && counts_marks(plan_)) return false;  // The final count has made these restarts.
+  if (!may_restart || has_own_workload(plan_) || old_reads_.empty()) {
     tally_.leave_unchecked("durability", fmt::format("what {} has on its disk after the failed writes. To "
                                                      "check it, add a shutdown after the disk fault",
                                                      node_name(*next)));
@@ -73,12 +75,14 @@ void DiskRestarts::conclude(MonotonicTime now, RunOutput& output) {
                              Value::Map{{"since", recorder_.since_start(first_restart_.value()).ns()}}),
                      now, output);
   }
-  if (is_in_memory_) {
-    tally_.leave_unchecked("durability",
-                           fmt::format("durability, because a restart of {} also lost writes from before the "
-                                       "disk fault. It may keep its data in memory",
-                                       node_name(restarted_)));
-  }
+  if (is_in_memory_) tally_.leave_unchecked("durability", in_memory_text(restarted_));
+}
+
+std::string in_memory_text(NodeId restarted) {
+  return fmt::format(
+      "durability, because a restart of {} also lost writes from before the disk fault. It may keep its "
+      "data in memory",
+      node_name(restarted));
 }
 
 bool DiskRestarts::run_due(Now now, bool nodes_are_back, RunOutput& output) {

@@ -12,6 +12,9 @@ namespace ordeal {
 /// The `f` of the nemesis's line if only the repeated reads show that, because a cache hid it at first.
 inline constexpr std::string_view kOldWritesGone = "old-writes-gone";
 
+/// What is then not checked, and why.
+[[nodiscard]] std::string in_memory_text(NodeId restarted);
+
 class DiskRestarts : private ExaminerPart {
  public:
   DiskRestarts(const ExaminerPart& part, FaultRunner& faults, Recorder& recorder)

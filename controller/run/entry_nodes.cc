@@ -141,7 +141,7 @@ bool EntryNodes::leader_may_have_left() const {
 }
 
 std::optional<MonotonicTime> EntryNodes::starting_until(MonotonicTime now) const {
-  std::optional<MonotonicTime> latest;
+  std::optional<MonotonicTime> latest = postponed_until_;
   for (const auto& [id, node] : nodes_) {
     if (!node.reports_role) latest = std::max(latest, node.starts_until);
   }

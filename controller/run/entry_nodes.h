@@ -1,5 +1,5 @@
 #pragma once
-// Rule 1 of the verdict (docs/formats/plan.md): which nodes the examiner may ask, and what each node has
+// Rule 1 of the verdict (docs/verdicts.md): which nodes the examiner may ask, and what each node has
 // shown of itself. A node is alive if it serves a request, answers not_leader, or reports a role.
 
 #include "common/environment.h"
@@ -58,6 +58,8 @@ class EntryNodes {
   void completed(const Op& completion, NodeId asked);
   void excuse(NodeId node, Absence absence);
   void restarted(NodeId node, MonotonicTime now);
+  /// Until then, all nodes count as starting, because they may be waiting for their next retry.
+  void postpone_limits(MonotonicTime until) { postponed_until_ = until; }
   /// Earlier answers no longer show that a node is alive.
   void fault_active();
   void fault_began();
@@ -108,6 +110,7 @@ class EntryNodes {
   bool has_roles_ = false;  ///< some node has reported one
   NodeId leader_;           ///< the latest to say so
   bool entry_has_led_ = false;
+  std::optional<MonotonicTime> postponed_until_;
 };
 
 }  // namespace ordeal

@@ -44,7 +44,8 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       backlog_(plan, recorder),
       round_reads_(part_, rng.split("round-reads")) {
   if (uses_commands(plan))
-    commands_ = (counts_marks(plan) ? make_mark_counts : make_test_runs)(part_, pool, recorder);
+    commands_ = counts_marks(plan) ? make_mark_counts(part_, pool, recorder, faults)
+                                   : make_test_runs(part_, pool, recorder);
 }
 
 void Examiner::enter(Stage next) {
@@ -263,15 +264,29 @@ void Examiner::begin_round_recovery(MonotonicTime now) {
   asked_twice_ = health_asked_ = false;
 }
 
+void Examiner::look_again(MonotonicTime now) {
+  last_well_ = now;
+  if (commands_ && commands_->progress() == CommandWatch::Progress::kFailed) commands_->begin_recovery(now);
+  if (share_.has_failed()) share_.fault_active(now);
+  if (health_.last_probe_failed() && !health_.is_probing()) health_asked_ = false;
+}
+
+void Examiner::postpone_limits(MonotonicTime until) {
+  nodes_.postpone_limits(until);
+  health_.postpone_limits(until);
+}
+
+bool Examiner::has_crash() const {
+  return std::ranges::any_of(nodes_.all(), [&](const auto& each) {
+    return faults_.has_crashed(each.first) && !nodes_.is_excused(each.first);
+  });
+}
+
 Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output) {
   const MonotonicTime at = now.monotonic;
-  const auto has_crashed = [&](const auto& each) {
-    return faults_.has_crashed(each.first) && !nodes_.is_excused(each.first);
-  };
   // Probes that began within a step of each other all get beyond the limit, so the verdict can name the
   // widest outage.
-  if (recovery_.longest_probe(at) > plan_.expect_recovery + seconds(1) ||
-      std::ranges::any_of(nodes_.all(), has_crashed))
+  if (recovery_.longest_probe(at) > plan_.expect_recovery + seconds(1) || has_crash())
     return RoundRecovery::kFailed;
   ask_absent_nodes(now, output);
   const bool serves = backlog_.is_cleared(at, output) && recovery_.is_settled() && nodes_are_back();

@@ -64,6 +64,12 @@ class Examiner {
   void begin_round_recovery(MonotonicTime now);
   /// The system has recovered only if it is still well at `not_before`.
   [[nodiscard]] RoundRecovery run_round_recovery(Now now, MonotonicTime not_before, RunOutput& output);
+  /// After kFailed: each check that has failed begins once more.
+  void look_again(MonotonicTime now);
+  /// expect.recovery counts from this time at the earliest.
+  void postpone_limits(MonotonicTime until);
+  /// Whether a node is down after an exit that nothing excuses.
+  [[nodiscard]] bool has_crash() const;
   /// Of a written round, once the nodes serve as before.
   [[nodiscard]] CommandWatch::Progress judge_round() const;
   /// The load has to wait.

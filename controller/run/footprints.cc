@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace ordeal {
 namespace {
@@ -30,11 +31,14 @@ MarkRun mark_run_of(const Value& list) {
 
 }  // namespace
 
+std::string place_text(const std::string& place) {
+  return place == kReadPlace ? "the output of `read`" : terminal_text(place);
+}
+
 std::string footprint_text(const Footprints::Counts& counts) {
   std::string text;
   for (const auto& [place, count] : counts) {
-    text += fmt::format("{}{} in {}", text.empty() ? "" : ", ", count,
-                        place == kReadPlace ? "the output of `read`" : terminal_text(place));
+    text += fmt::format("{}{} in {}", text.empty() ? "" : ", ", count, place_text(place));
   }
   return text.empty() ? "nothing" : text;
 }
@@ -48,9 +52,23 @@ Footprints::Counts counts_in(const Value* map) {
   return counts;
 }
 
+std::int64_t write_number(const Op& event) {
+  const std::string* mark = event.value.as_string();
+  if (event.f != kWriteCommand || mark == nullptr || mark->size() < kMarkDigits) return 0;
+  return mark_number(std::string_view(*mark).substr(mark->size() - kMarkDigits));
+}
+
 void Footprints::add(const Op& event, std::size_t position) {
   if (event.process != kNemesisProcess) return add_write(event, position);
   if (event.f == kMarkCount) return add_count(event);
+  if (event.f == kErrorReplies) return add_refusals(event);
+  if (event.f == kControlResult) return add_control(event);
+  if (event.f == kMarksSettled) {
+    // The examiner has not waited for a place that it took for a window.
+    for (const auto& [place, right] : right_) {
+      if (event.value.find("waiting") != nullptr || seems_window(place)) unfinished_.insert(place);
+    }
+  }
   if (event.f != kRightFootprint) return;
   right_ = counts_in(event.value.find("places"));
   baseline_ = last_number();
@@ -59,15 +77,35 @@ void Footprints::add(const Op& event, std::size_t position) {
   for (const auto& [name, right] : right_) date_cells(places_[name], right, event.time);
 }
 
+void Footprints::add_refusals(const Op& line) {
+  for (const Value& each : detail_list(line.value, "writes")) {
+    const std::int64_t* number = each.as_int();
+    if (number == nullptr || *number < 1 || *number > last_number()) continue;
+    if (std::exchange(writes_[*number - 1].is_acknowledged, false)) --acknowledged_;
+  }
+}
+
+void Footprints::add_control(const Op& line) {
+  if (is_stated_) return;
+  for (const auto& [place, right] : right_) {
+    const auto* const name = std::ranges::find(kHabitNames, detail_text(line.value.member("places"), place));
+    if (name == kHabitNames.end()) continue;
+    habits_[place] = static_cast<Habit>(name - kHabitNames.begin());
+    if (habits_[place] == Habit::kDropsNewest) unfinished_.insert(place);
+  }
+}
+
+void Footprints::stop_guessing() {
+  for (const auto& [place, right] : right_) habits_[place] = Habit::kKeeps;
+}
+
 void Footprints::add_write(const Op& event, std::size_t position) {
-  const std::string* mark = event.value.as_string();
-  if (event.f != kWriteCommand || mark == nullptr || mark->size() < kMarkDigits) return;
-  const std::int64_t number = mark_number(std::string_view(*mark).substr(mark->size() - kMarkDigits));
+  const std::int64_t number = write_number(event);
   if (number == 0) return;
   writes_.resize(std::max(last_number(), number));
   Write& write = writes_[number - 1];
   if (event.type == OpType::kInvoke) {
-    write = {*mark, position, std::nullopt, event.time, event.time};
+    write = {*event.value.as_string(), position, std::nullopt, event.time, event.time};
     ++open_;
     return;
   }
@@ -86,6 +124,7 @@ void Footprints::add_count(const Op& line) {
   const Duration began(detail_number(line.value, "began"));
   const Duration quiet_since(detail_number(line.value, "quiet_since"));
   last_count_ = line.time;
+  last_count_began_ = began;
   for (const auto& each : *places->as_map()) {
     Place& place = places_[each.first];
     place.cells.resize(writes_.size());
@@ -161,24 +200,62 @@ Footprints::Counts Footprints::common_up_to(std::int64_t last) const {
   return common.value_or(Counts());
 }
 
+bool Footprints::has_dropped_baseline(const std::string& place) const {
+  for (std::int64_t n = 1; n <= baseline_; ++n) {
+    if (write(n).is_acknowledged && cell(place, n).count && cell(place, n).count < right_.at(place))
+      return true;
+  }
+  return false;
+}
+
+bool Footprints::has_lost_baseline() const {
+  return std::ranges::any_of(checked(), [&](const auto& each) { return has_dropped_baseline(each.first); });
+}
+
 /// A queue or a window drops its oldest marks first. A place that keeps those of the baseline is none, even
 /// if later ones leave it: that is what a cleanup does which mistakes a write for an orphan.
 bool Footprints::may_be_window(const std::string& place) const {
-  bool has_dropped_baseline = false;
-  for (std::int64_t n = 1; n <= baseline_; ++n) {
-    has_dropped_baseline = has_dropped_baseline || (write(n).is_acknowledged && cell(place, n).count &&
-                                                    cell(place, n).count < right_.at(place));
-  }
-  return has_dropped_baseline && !is_stated_;
+  return has_dropped_baseline(place) && !is_stated_;
+}
+
+bool Footprints::seems_window(const std::string& place) const {
+  return may_be_window(place) && std::ranges::any_of(places_.at(place).cells, &Cell::left_without_fault);
 }
 
 Footprints::Counts Footprints::checked() const {
   Counts counts = right_;
   std::erase_if(counts, [&](const auto& each) {
-    return may_be_window(each.first) &&
-           std::ranges::any_of(places_.at(each.first).cells, &Cell::left_without_fault);
+    const auto habit = habits_.find(each.first);
+    // A cache that evicts at random errs, and is no more to be checked than a window.
+    if (habit == habits_.end() || habit->second == Habit::kErrs) return seems_window(each.first);
+    return habit->second == Habit::kDropsOldest;
   });
   return counts;
+}
+
+Habit Footprints::own_habit(const std::string& place) const {
+  const std::int64_t right = right_.at(place);
+  if (baseline_now()[place] > right) return Habit::kAddsLater;
+  std::optional<Duration> oldest_kept;
+  std::optional<Duration> newest_dropped;
+  std::int64_t trailing = 0;
+  bool has_doubled = false;
+  for (std::int64_t n = 1; n <= last_number(); ++n) {
+    const Cell& here = cell(place, n);
+    has_doubled = has_doubled || here.count > right;
+    if (!write(n).is_acknowledged || !here.count) continue;
+    // A mark that only an earlier count has seen may have left since.
+    if (here.count >= right && here.counted >= last_count_began_ && !oldest_kept)
+      oldest_kept = write(n).ended;
+    if (here.count < right && here.wrong_since) newest_dropped = write(n).began;
+    if (here.count < right && !here.wrong_since) ++trailing;
+  }
+  if (has_dropped_baseline(place)) {
+    const bool is_in_order = !oldest_kept || newest_dropped <= *oldest_kept + kOvertakenAfter;
+    return is_in_order && !has_doubled ? Habit::kDropsOldest : Habit::kErrs;
+  }
+  if (trailing >= kTrailingWrites) return Habit::kDropsNewest;
+  return has_doubled || newest_dropped || trailing > 0 ? Habit::kErrs : Habit::kKeeps;
 }
 
 std::vector<std::string> Footprints::uneven() const {
@@ -190,16 +267,26 @@ std::vector<std::string> Footprints::uneven() const {
   return names;
 }
 
+bool Footprints::is_pending(std::int64_t number, const Counts& checked) const {
+  const auto is_open = [&](const auto& each) {
+    return cell(each.first, number).count != each.second && !cell(each.first, number).wrong_since;
+  };
+  return write(number).is_acknowledged && std::ranges::any_of(checked, is_open);
+}
+
 std::int64_t Footprints::count_pending(Duration time) const {
   const Counts counts = checked();
   std::int64_t pending = 0;
-  for (std::int64_t n = 1; n <= last_number(); ++n) {
-    const auto is_open = [&](const auto& each) {
-      return cell(each.first, n).count != each.second && !cell(each.first, n).wrong_since;
-    };
-    if (write(n).is_acknowledged && write(n).ended <= time && std::ranges::any_of(counts, is_open)) ++pending;
-  }
+  for (std::int64_t n = 1; n <= last_number(); ++n)
+    pending += write(n).ended <= time && is_pending(n, counts) ? 1 : 0;
   return pending;
+}
+
+Duration Footprints::pending_since() const {
+  const Counts counts = checked();
+  std::int64_t n = 1;
+  while (!is_pending(n, counts)) ++n;
+  return write(n).began;
 }
 
 std::int64_t Footprints::count_unseen(Duration time) const {
@@ -223,12 +310,13 @@ std::optional<Footprints::WrongWrite> Footprints::judge(std::int64_t number, con
     const Cell& here = cell(place, number);
     if (!here.count || here.counted < its.ended) return std::nullopt;
     has_any = has_any || here.count > 0;
-    if (here.count == right) continue;
+    if (here.count == right || (!here.wrong_since && unfinished_.contains(place))) continue;
     std::optional<WrongWrite>& found = here.count > right ? doubled : lacking;
     // A second copy may come long after the fault that caused the retry.
     const Duration from = here.count > right ? its.began : here.last_right.value_or(its.began);
     const Duration to = here.wrong_since.value_or(last_count_);
-    if (!found || to < found->to) found = WrongWrite{number, Defect::kDoubled, true, from, to};
+    if (!found || to < found->to)
+      found = WrongWrite{number, Defect::kDoubled, true, from, to, here.last_right};
   }
   if (doubled || !lacking) return doubled;
   if (!has_any && !its.is_acknowledged) return std::nullopt;

@@ -6,12 +6,28 @@
 #include "common/op.h"
 #include "controller/run/command_terms.h"
 
+#include <array>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace ordeal {
+
+/// If this many of the newest writes are missing, they were not lost one by one.
+inline constexpr std::int64_t kTrailingWrites = 3;
+
+/// What a place does with marks while there is no fault.
+enum class Habit : std::uint8_t {
+  kKeeps,
+  kDropsOldest,  ///< as a queue or a capped table does
+  kDropsNewest,  ///< as a first page does
+  kAddsLater,    ///< each write gets more marks than the baseline saw
+  kErrs,         ///< it loses or doubles scattered writes
+};
+/// In a history, by Habit.
+inline constexpr std::array kHabitNames = {"keeps", "drops-oldest", "drops-newest", "adds-later", "errs"};
 
 class Footprints {
  public:
@@ -32,6 +48,7 @@ class Footprints {
     bool is_violation = true;  ///< false: half done, with an unknown outcome
     Duration from;             ///< it went wrong between these two times
     Duration to;
+    std::optional<Duration> last_seen = {};  ///< when it was last right at the place that lacks it
   };
 
   /// Takes any event, and its position in the history.
@@ -51,6 +68,9 @@ class Footprints {
   [[nodiscard]] Counts common() const { return common_up_to(last_number()); }
   /// The same for the baseline's writes, as the latest count has them.
   [[nodiscard]] Counts baseline_now() const { return common_up_to(baseline_); }
+  [[nodiscard]] std::int64_t last_of_baseline() const { return baseline_; }
+  /// Whether a checked place lacks a write of the baseline.
+  [[nodiscard]] bool has_lost_baseline() const;
   [[nodiscard]] bool is_stated() const { return is_stated_; }
   /// As the history states it. Empty before that.
   [[nodiscard]] const Counts& right() const { return right_; }
@@ -58,12 +78,20 @@ class Footprints {
   [[nodiscard]] Counts checked() const;
   /// Whether it would be one if a mark left it while no fault is active. Requires: `right` has it.
   [[nodiscard]] bool may_be_window(const std::string& place) const;
+  /// What this history shows of a place of `right`. Requires: it has no fault, and a final count.
+  [[nodiscard]] Habit own_habit(const std::string& place) const;
+  /// What the run's control has shown. Of a place that is not listed, Ordeal can only guess.
+  [[nodiscard]] const std::map<std::string, Habit>& habits() const { return habits_; }
+  /// As if a control had shown that each place keeps its marks.
+  void stop_guessing();
   /// The places beside `right` that hold marks.
   [[nodiscard]] std::vector<std::string> uneven() const;
 
   /// The writes that were acknowledged by this time, and that may still be waiting for work in the
   /// background.
   [[nodiscard]] std::int64_t count_pending(Duration time) const;
+  /// When the first of them began. Requires: there is one.
+  [[nodiscard]] Duration pending_since() const;
   /// The writes that some checked place has not counted from this time on.
   [[nodiscard]] std::int64_t count_unseen(Duration time) const;
   [[nodiscard]] std::vector<WrongWrite> wrong() const;
@@ -92,6 +120,11 @@ class Footprints {
   [[nodiscard]] Counts common_up_to(std::int64_t last) const;
   void add_write(const Op& event, std::size_t position);
   void add_count(const Op& line);
+  void add_refusals(const Op& line);
+  void add_control(const Op& line);
+  [[nodiscard]] bool has_dropped_baseline(const std::string& place) const;
+  [[nodiscard]] bool seems_window(const std::string& place) const;
+  [[nodiscard]] bool is_pending(std::int64_t number, const Counts& checked) const;
   void date_cells(Place& place, std::int64_t right, Duration now);
   [[nodiscard]] bool is_right(std::int64_t number, const Counts& checked) const;
   [[nodiscard]] const Cell& cell(const std::string& place, std::int64_t number) const;
@@ -103,6 +136,9 @@ class Footprints {
   std::int64_t newest_ = 0;
   std::map<std::string, Place> places_;
   Duration last_count_;
+  Duration last_count_began_;
+  std::map<std::string, Habit> habits_;
+  std::set<std::string> unfinished_;  ///< places where a write that nothing has overtaken is not wrong
   // From the line kRightFootprint.
   Counts right_;
   std::int64_t baseline_ = 0;  ///< the number of its last write
@@ -110,6 +146,9 @@ class Footprints {
   bool is_atomic_ = false;
 };
 
+/// 0: the event is not of a write with a mark.
+[[nodiscard]] std::int64_t write_number(const Op& event);
+[[nodiscard]] std::string place_text(const std::string& place);
 /// "1 in orders, 2 in invoices".
 [[nodiscard]] std::string footprint_text(const Footprints::Counts& counts);
 [[nodiscard]] Footprints::Counts counts_in(const Value* map);

@@ -105,7 +105,7 @@ void HealthWatch::begin_probe(bool permanent, MonotonicTime now, RunOutput& outp
 
 /// Only a checkup that was asked for after the limit can fail the probe.
 void HealthWatch::follow_probe(const Checkup& checkup, MonotonicTime now, RunOutput& output) {
-  const MonotonicTime limit = probe_began_.value() + plan_.expect_recovery +
+  const MonotonicTime limit = std::max(probe_began_.value(), postponed_until_) + plan_.expect_recovery +
                               (plan_.system.declares_start_timeout ? plan_.system.start_timeout : Duration());
   if (const std::vector<NodeId> nodes = looping(); !nodes.empty()) {
     if (asked_ > limit + kSteadyAfter)

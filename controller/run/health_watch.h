@@ -27,6 +27,8 @@ class HealthWatch {
 
   /// Begins a health probe. `permanent`: a fault may have removed a component for good.
   void begin_probe(bool permanent, MonotonicTime now, RunOutput& output);
+  /// The limit of a probe counts from this time at the earliest.
+  void postpone_limits(MonotonicTime until) { postponed_until_ = until; }
   [[nodiscard]] bool is_probing() const { return probe_began_.has_value(); }
   [[nodiscard]] bool last_probe_failed() const { return last_probe_failed_; }
   /// An open probe ends with an unknown outcome.
@@ -55,6 +57,7 @@ class HealthWatch {
   std::map<NodeId, std::pair<std::int64_t, MonotonicTime>> restarts_;  ///< how many, and when that was news
   std::vector<NodeId> looping_before_;
   std::optional<MonotonicTime> probe_began_;
+  MonotonicTime postponed_until_;
   bool permanent_ = false;
   bool last_probe_failed_ = false;
   MonotonicTime last_unwell_;  ///< when a restart or a failing health check was last seen

@@ -3,8 +3,12 @@
 
 #include "checkers/detail_members.h"
 #include "common/duration.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/clients/program_client.h"
 #include "controller/run/command_watch.h"
+#include "controller/run/disk_restarts.h"
+#include "controller/run/error_replies.h"
 #include "controller/run/footprints.h"
 #include "controller/run/round_reads.h"
 
@@ -15,6 +19,7 @@ namespace {
 
 constexpr std::int64_t kSampleWrites = 8;
 constexpr std::int64_t kBatchMax = 128;
+constexpr std::size_t kShownReplyBytesMax = 300;
 constexpr Duration kCountTimeout = seconds(120);
 constexpr Duration kCountRest = milliseconds(500);
 constexpr Duration kBaselineStill = seconds(5);
@@ -29,15 +34,25 @@ constexpr Duration kSlowCount = seconds(1);
 
 class MarkCounts final : public CommandWatch {
  public:
-  using CommandWatch::CommandWatch;
+  MarkCounts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder, FaultRunner& faults)
+      : CommandWatch(part, pool, recorder), faults_(faults) {}
 
-  void recorded(const Op& event) override { footprints_.add(event, static_cast<std::size_t>(event.index)); }
+  void recorded(const Op& event) override {
+    footprints_.add(event, static_cast<std::size_t>(event.index));
+    const auto calls = event.extra.find(kCallsMember);
+    if (event.type == OpType::kOk && calls != event.extra.end() && write_number(event) > 0) {
+      // Its first line has the exit code.
+      const std::string reply = detail_text(calls->second.as_list()->back(), "reply");
+      replies_[write_number(event)] = reply.substr(reply.find('\n') + 1);
+    }
+  }
 
   /// Otherwise a slow worker would never catch up, and the next fault would hit this round's writes.
   [[nodiscard]] bool holds_load(MonotonicTime now) const override {
     return stage_ == Stage::kLoad && progress_ == Progress::kOpen && wait_ && is_quiet_since(wait_->began) &&
            wait_->counts >= 2 && now > wait_->began + kHoldAfter &&
-           ((plan_.random_faults && plan_.random_faults->in_rounds) || judges_written_rounds(plan_));
+           ((plan_.random_faults && plan_.random_faults->in_rounds) || judges_written_rounds(plan_) ||
+            (plan_.control && plan_.control->holds_load));
   }
 
   bool run_final(MonotonicTime now) override {
@@ -55,6 +70,7 @@ class MarkCounts final : public CommandWatch {
     MonotonicTime began;
     MonotonicTime progressed = began;
     MonotonicTime counted = began;  ///< when the latest count began that succeeded
+    std::optional<MonotonicTime> failing_since = {};
     std::int64_t fewest = INT64_MAX;
     int counts = 0;
   };
@@ -126,7 +142,9 @@ class MarkCounts final : public CommandWatch {
   }
 
   void healed() override {
+    has_stall_ = false;
     if (stage_ == Stage::kLoad) wait_.reset();
+    if (stage_ == Stage::kFinal) wait_ = Wait{healed_at_};
   }
 
   void run_due(Now now, RunOutput& output) override {
@@ -162,6 +180,8 @@ class MarkCounts final : public CommandWatch {
       return take_failure(reply, now, output);
     const MonotonicTime previous = std::exchange(wait_->counted, reply.request.sent);
     ++wait_->counts;
+    wait_->failing_since.reset();
+    starts_until_ = {};
     append(kMarkCount,
            {{"began", at(reply.request.sent).ns()},
             {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
@@ -175,11 +195,19 @@ class MarkCounts final : public CommandWatch {
   }
 
   void take_failure(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
-    if (now < wait_->counted + plan_.expect_recovery || nodes_.starting_until(now)) return;
+    const std::string read_error = detail_text(reply.completion.value, "read_error");
+    asked_ = kNoNode;
+    if (!wait_->failing_since || is_starting(now)) wait_->failing_since = reply.request.sent;
+    const bool is_late = reply.request.sent >= *wait_->failing_since + plan_.expect_recovery;
+    const bool is_overdue = is_late && !read_error.empty() && nodes_.had_faults() && !lacks_a_node();
+    if (!read_error.empty() && stage_ != Stage::kBaseline)
+      record_call("read", reply.request, read_error, is_overdue, now, output);
+    if (!is_late || (is_overdue && stage_ == Stage::kLoad)) return;
     if (stage_ == Stage::kLoad) return settle(false, now, output);  // The final count decides.
+    const std::string error = read_error.empty() ? reply.completion.error : "`read` " + read_error;
     give_up("marks-uncounted", fmt::format("the marks could not be counted {}: {}",
                                            stage_ == Stage::kFinal ? "in the end" : "before any fault",
-                                           terminal_text(reply.completion.error, 1000)));
+                                           terminal_text(error, 1000)));
     stage_ = Stage::kDone;
   }
 
@@ -249,8 +277,52 @@ class MarkCounts final : public CommandWatch {
     if (pending == 0 && wait_->counts >= 2) return settle(wait_->counts > 2, now, output);
     // A worker that is busy with writes of unknown outcome makes progress too.
     if (!has_stalled(pending - footprints_.count_right(), now) || pending == 0) return;
-    append(kWorkStalled, {{"writes", pending}}, now, output);
+    record_stall(pending, now, output);
+  }
+
+  void record_stall(std::int64_t pending, MonotonicTime now, RunOutput& output) {
+    append(kWorkStalled, {{"writes", pending}, {"since", footprints_.pending_since().ns()}}, now, output);
     progress_ = Progress::kFailed;
+    has_stall_ = true;
+  }
+
+  /// A node may serve from memory what it could not write. False: no such node is left.
+  bool restart_failed_writer(MonotonicTime now, RunOutput& output) {
+    const auto next = faults_.failed_writers().upper_bound(restarted_);
+    if (next == faults_.failed_writers().end() || plan_.system.is_attached || lacks_a_node()) return false;
+    restarted_ = *next;
+    first_restart_ = first_restart_.value_or(now);
+    starts_until_ = now + plan_.system.start_timeout;
+    progress_ = Progress::kSettled;
+    faults_.restart({restarted_}, FaultRunner::Restart::kToReadDisk, now, output);
+    return true;
+  }
+
+  void excuse_store_in_memory(MonotonicTime now, RunOutput& output) {
+    append(kOldWritesGone, {{"since", at(first_restart_.value()).ns()}}, now, output);
+    tally_.leave_unchecked("durability", in_memory_text(restarted_));
+    finish({}, now, output);
+  }
+
+  /// Nil if the system is attached, because its replies may hold real data.
+  [[nodiscard]] Value shown_reply(std::int64_t number) const {
+    if (plan_.system.is_attached || !replies_.contains(number)) return {};
+    return terminal_text(without_blanks(replace_all(replies_.at(number), "\n", " ")), kShownReplyBytesMax);
+  }
+
+  /// The wait is over. Tells the writes that still wait, and those that were refused, from the wrong ones.
+  void sort_missing_writes(MonotonicTime now, RunOutput& output) {
+    const std::int64_t pending = footprints_.count_pending(at(now));
+    is_waiting_ =
+        nodes_.had_faults() && pending - footprints_.count_pending(at(healed_at_)) >= kTrailingWrites;
+    if (is_waiting_ && !has_stall_) record_stall(pending, now, output);
+    const std::vector<std::int64_t> refused = find_refused_writes(footprints_, replies_);
+    if (refused.empty()) return;
+    append(kErrorReplies,
+           {{"writes", Value::List(refused.begin(), refused.end())},
+            {"reply", shown_reply(refused.front())},
+            {"usual_reply", shown_reply(replies_.begin()->first)}},
+           now, output);
   }
 
   void conclude(MonotonicTime now, RunOutput& output) {
@@ -265,7 +337,10 @@ class MarkCounts final : public CommandWatch {
       tally_.blame("marks-uncounted", fmt::format("`read` did not get through {}", plural(unseen, "mark")));
       stage_ = Stage::kDone;
     } else if (wrong == 0) {
-      if (wait_->counted >= wait_->began + kFinalStill) finish({}, now, output);
+      if (wait_->counted >= wait_->began + kFinalStill && !restart_failed_writer(now, output))
+        finish({}, now, output);
+    } else if (first_restart_ && footprints_.has_lost_baseline()) {
+      excuse_store_in_memory(now, output);
     } else if (next_batch_ <= kBatchMax && std::ranges::any_of(footprints_.checked(), may_be_window)) {
       // These push the oldest rows out of a capped table, which shows it to be one. Those may be of probes.
       writes_owed_ = std::exchange(next_batch_, next_batch_ * 2);
@@ -274,17 +349,27 @@ class MarkCounts final : public CommandWatch {
       output.notes.push_back(fmt::format("{} wrong. Waiting for work in the background, for at least {}",
                                          wrong == 1 ? "1 write is" : plural(wrong, "write") + " are",
                                          print_duration(plan_.expect_recovery)));
+    } else if (now > wait_->began + kHoldAfter && footprints_.count_pending(at(now)) > 0 &&
+               !std::exchange(has_trailed_, true)) {
+      // If these come through, the last writes are lost. Otherwise the work has stalled.
+      writes_owed_ = kTrailingWrites;
+      wait_->fewest = INT64_MAX;
+    } else if (is_late && lacks_a_node()) {
+      tally_.blame("marks-uncounted", "some writes are wrong, but a fault may have removed a node for good");
+      stage_ = Stage::kDone;
     } else if (is_late) {
-      const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
-      stage_ = std::ranges::any_of(nodes_.all(), is_excused) ? Stage::kDone : Stage::kRows;
-      if (stage_ == Stage::kDone)
-        tally_.blame("marks-uncounted",
-                     "some writes are wrong, but a fault may have removed a node for good");
+      sort_missing_writes(now, output);
+      stage_ = Stage::kRows;
     }
   }
 
   void finish(Value rows, MonotonicTime now, RunOutput& output) {
-    append(kMarksSettled, rows.is_nil() ? Value::Map() : Value::Map{{"rows", std::move(rows)}}, now, output);
+    Value::Map line;
+    if (!rows.is_nil()) line["rows"] = std::move(rows);
+    if (is_waiting_) line["waiting"] = true;
+    for (const std::int64_t number : stage_ == Stage::kRows ? examples() : std::vector<std::int64_t>())
+      set_detail(line["replies"], std::to_string(number), shown_reply(number));
+    append(kMarksSettled, std::move(line), now, output);
     if (footprints_.checked().empty())
       tally_.blame("no-footprint",
                    "marks left every place while no fault was active, as they leave a queue or a page of the "
@@ -293,7 +378,9 @@ class MarkCounts final : public CommandWatch {
     stage_ = Stage::kDone;
   }
 
+  FaultRunner& faults_;
   Footprints footprints_;
+  WriteReplies replies_;
   Rng rng_{0};  ///< the workload draws nothing
   Stage stage_ = Stage::kBaseline;
   std::optional<Wait> wait_;  ///< of this stage, or since the system has served after the latest heal
@@ -302,6 +389,11 @@ class MarkCounts final : public CommandWatch {
   std::int64_t writes_owed_ = 0;
   std::int64_t next_batch_ = kSampleWrites;
   bool has_told_wait_ = false;
+  bool has_trailed_ = false;
+  bool has_stall_ = false;   ///< the history says so, since the latest heal
+  bool is_waiting_ = false;  ///< in the end, the newest writes still wait for stalled work
+  NodeId restarted_;         ///< the latest whose disk was read
+  std::optional<MonotonicTime> first_restart_;
   // Of the databases, between the faults.
   std::optional<Duration> fastest_count_;
   Duration counting_time_;
@@ -309,9 +401,9 @@ class MarkCounts final : public CommandWatch {
 
 }  // namespace
 
-std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool,
-                                               Recorder& recorder) {
-  return std::make_unique<MarkCounts>(part, pool, recorder);
+std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder,
+                                               FaultRunner& faults) {
+  return std::make_unique<MarkCounts>(part, pool, recorder, faults);
 }
 
 }  // namespace ordeal

@@ -1,5 +1,7 @@
 #include "controller/run/random_rounds.h"
 
+#include "controller/run/round_terms.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -7,6 +9,7 @@ namespace ordeal {
 namespace {
 
 constexpr Duration kBaselineLoadMax = seconds(5);
+constexpr Duration kRestBeforeOutage = seconds(3);
 
 std::string card_words(const FaultRequest& card) {
   const std::string name = card.reject ? "reject" : card.shape.empty() ? card.fault : card.shape;
@@ -17,12 +20,13 @@ std::string card_words(const FaultRequest& card) {
 }  // namespace
 
 RandomRounds::RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally,
-                           const Rng& rng)
+                           Recorder& recorder, const Rng& rng)
     : plan_(plan),
       random_(plan.random_faults.value()),
       faults_(faults),
       examiner_(examiner),
       tally_(tally),
+      recorder_(recorder),
       rng_(rng.split("deck")),
       draws_(
           [&] {
@@ -40,20 +44,60 @@ std::vector<FaultRequest> RandomRounds::untried() const {
   return deck;
 }
 
+std::vector<std::string> RandomRounds::untried_outages() const {
+  std::set<std::string> roles;
+  if (random_.outage == Duration()) return {};
+  const Checkup& seen = examiner_.health().learned();
+  for (const auto& [from, to] : seen.connections) {
+    const bool is_wanted = random_.role.empty() || random_.role == to;
+    if (from != to && is_wanted && seen.running.contains(to) && !tried_outages_.contains(to))
+      roles.insert(to);
+  }
+  return {roles.begin(), roles.end()};
+}
+
+bool RandomRounds::begin_outage(MonotonicTime now) {
+  const std::vector<std::string> roles = untried_outages();
+  if (roles.empty() || (!random_.overtime && now + kRestBeforeOutage + random_.outage > load_limit_))
+    return false;
+  // One replica, because a cluster need not survive the loss of all.
+  due_ = {{"kill", "", "one"}, random_.outage, /*random=*/true};
+  due_.request.role = *tried_outages_.insert(roles.front()).first;
+  is_long_ = true;
+  begin_round(now);
+  return true;
+}
+
+void RandomRounds::begin_round(MonotonicTime now) {
+  ++round_;
+  fault_.clear();
+  began_ = now;
+  overdue_since_.reset();
+  restarted_.reset();
+  stage_ = is_long_ ? Stage::kRest : Stage::kFault;
+  if (!is_long_) faults_.enqueue(due_, now);
+}
+
+bool RandomRounds::holds_load() const {
+  return stage_ == Stage::kRest || (is_long_ && stage_ == Stage::kFault && fault_.empty());
+}
+
 bool RandomRounds::begin_next(MonotonicTime now) {
   const std::vector<FaultRequest> cards =
       random_.follows_dependencies ? untried() : std::vector<FaultRequest>();
   std::vector<DueFault> drawn = draws_.take(random_.gap_max);
-  if (drawn.empty() || (random_.follows_dependencies && cards.empty())) return false;
+  if (drawn.empty()) return false;
   draws_.random_ended(Duration());
-  DueFault& due = drawn.front();
+  if (random_.follows_dependencies && cards.empty()) return begin_outage(now);
   // A fault that the end of the load would cut short proves less than its record says.
-  stage_ = round_ > 0 && now + due.length > load_limit_ ? Stage::kOutOfTime : Stage::kFault;
-  if (stage_ == Stage::kOutOfTime) return true;
-  if (!cards.empty()) due.request = tried_.emplace_back(rng_.pick(cards));
-  fault_.clear();
-  ++round_;
-  faults_.enqueue(std::move(due), now);
+  if (round_ > 0 && now + drawn.front().length > load_limit_) {
+    stage_ = Stage::kOutOfTime;
+    return !random_.overtime || begin_outage(now);
+  }
+  due_ = std::move(drawn.front());
+  if (!cards.empty()) due_.request = tried_.emplace_back(rng_.pick(cards));
+  is_long_ = false;
+  begin_round(now);
   return true;
 }
 
@@ -68,12 +112,16 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
       if (now.monotonic < load_start + std::max(wait, draws_.next().value_or(Duration()))) return true;
       return examiner_.baseline().conclude(now.monotonic, output) && begin_next(now.monotonic);
     }
+    case Stage::kRest:
+      if (now.monotonic < began_ + kRestBeforeOutage) return true;
+      output.notes.push_back(
+          fmt::format("a long outage: {} stays down for {}", due_.request.role, print_duration(due_.length)));
+      faults_.enqueue(due_, now.monotonic);
+      stage_ = Stage::kFault;
+      return true;
     case Stage::kFault:
       if (fault_.empty()) fault_ = fmt::format("{}", fmt::join(faults_.in_force(), ", "));
-      if (!faults_.quiet()) return true;
-      stage_ = Stage::kRecovery;
-      healed_ = now.monotonic;
-      examiner_.begin_round_recovery(now.monotonic);
+      if (faults_.quiet()) begin_recovery(now.monotonic, output);
       return true;
     case Stage::kRecovery:
       return run_recovery(now, output);
@@ -83,38 +131,97 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
   return false;
 }
 
+void RandomRounds::begin_recovery(MonotonicTime now, RunOutput& output) {
+  if (is_long_ && healed_ <= began_) {
+    // A back-off that doubles can be twice as long as the outage was.
+    const Duration extra = due_.length * 2;
+    examiner_.postpone_limits(now + extra);
+    recorder_.append(make_op(kNemesisProcess, kLongOutage, {}, Value::Map{{"extra_ns", extra.ns()}}), now,
+                     output);
+  }
+  stage_ = Stage::kRecovery;
+  healed_ = now;
+  examiner_.begin_round_recovery(now);
+}
+
+void RandomRounds::stalled(Duration length, MonotonicTime now) {
+  stalls_.add(recorder_.since_start(now) - length, recorder_.since_start(now));
+}
+
+bool RandomRounds::was_busy(MonotonicTime from, MonotonicTime to) const {
+  return stalls_.disturb(recorder_.since_start(from), recorder_.since_start(to));
+}
+
+Value::Map RandomRounds::span_of_round(MonotonicTime end) const {
+  return {{"from", recorder_.since_start(began_).ns()}, {"to", recorder_.since_start(end).ns()}};
+}
+
+std::string RandomRounds::round_words() const {
+  if (restarted_) return "restart";
+  return fmt::format("round {} ({})", round_, fault_.empty() ? "no fault took effect" : fault_);
+}
+
+bool RandomRounds::waits_longer(MonotonicTime now, RunOutput& output) {
+  if (restarted_ || examiner_.has_crash()) return false;
+  if (!overdue_since_) {
+    if (!was_busy(now - plan_.expect_recovery, now)) return false;
+    overdue_since_ = now;
+    output.notes.push_back(fmt::format("{}: the machine is busy, so the recovery gets {} more", round_words(),
+                                       print_duration(plan_.expect_recovery * 2)));
+  }
+  return now < *overdue_since_ + plan_.expect_recovery * 2;
+}
+
 bool RandomRounds::run_recovery(Now now, RunOutput& output) {
   using Result = Examiner::RoundRecovery;
   const Result result =
       examiner_.run_round_recovery(now, healed_ + draws_.next().value_or(Duration()), output);
   if (result == Result::kOpen) return true;
-  const bool was_restarted = std::exchange(is_restarting_, false);
-  const std::string round =
-      was_restarted ? "restart"
-                    : fmt::format("round {} ({})", round_, fault_.empty() ? "no fault took effect" : fault_);
-  if (result == Result::kRecovered) {
-    output.notes.push_back(round + ": recovered");
-    return begin_next(now.monotonic);
+  if (result == Result::kRecovered) return recovered(now.monotonic, output);
+  if (result != Result::kFailed || !waits_longer(now.monotonic, output))
+    return restart_or_end(result == Result::kFailed, now.monotonic, output);
+  examiner_.look_again(now.monotonic);
+  return true;
+}
+
+bool RandomRounds::recovered(MonotonicTime now, RunOutput& output) {
+  std::optional<Value::Map> repeated = std::exchange(late_round_, std::nullopt);
+  const bool has_time = random_.overtime || now + due_.length <= load_limit_;
+  if (overdue_since_ && !restarted_ && !repeated && has_time) {
+    output.notes.push_back(round_words() + ": recovered late, so it is played once more");
+    late_round_ = span_of_round(now);
+    begin_round(now);
+    return true;
   }
-  is_restarting_ =
-      result == Result::kFailed && !was_restarted && !plan_.system.is_attached && !plan_.stop_at_violation;
-  output.notes.push_back(fmt::format("{}: did not recover, so {}", round,
-                                     is_restarting_ ? "all nodes are restarted" : "the load ends"));
+  if (repeated && !overdue_since_ && !restarted_ && !fault_.empty())
+    recorder_.append(make_op(kNemesisProcess, kRoundRepeated, {}, *std::move(repeated)), now, output);
+  // A cure proves nothing if the machine became idle just then.
+  if (overdue_since_ && restarted_ &&
+      (was_busy(*restarted_, now) || !was_busy(*restarted_ - plan_.expect_recovery, *restarted_)))
+    recorder_.append(make_op(kNemesisProcess, kCuredByRestart, {}, span_of_round(*restarted_)), now, output);
+  output.notes.push_back(round_words() + ": recovered");
+  return begin_next(now);
+}
+
+bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput& output) {
+  const bool restarts = has_failed && !restarted_ && may_restart();
+  output.notes.push_back(fmt::format("{}: did not recover, so {}", round_words(),
+                                     restarts ? "all nodes are restarted" : "the load ends"));
   // A finding outranks this. If the verdict excuses that finding, the restart must not make the run valid.
-  if (result == Result::kFailed && !was_restarted)
-    tally_.blame("probes-failed", "the system did not recover from " + round);
-  if (!is_restarting_) {
+  if (has_failed && !restarted_)
+    tally_.blame("probes-failed", "the system did not recover from " + round_words());
+  if (!restarts) {
     tally_.leave_unchecked(
         "rounds-unplayed",
         fmt::format("further faults, because the system did not recover in time after round {}", round_));
     return false;
   }
+  restarted_ = now;
   std::vector<NodeId> nodes;
   for (const auto& [node, shown] : examiner_.nodes().all()) {
     if (!examiner_.nodes().is_excused(node) && !examiner_.health().has_finished(node)) nodes.push_back(node);
   }
-  if (!nodes.empty())
-    faults_.restart(std::move(nodes), FaultRunner::Restart::kAfterFailedRound, now.monotonic, output);
+  if (!nodes.empty()) faults_.restart(std::move(nodes), FaultRunner::Restart::kAfterFailedRound, now, output);
   return true;
 }
 
@@ -122,6 +229,7 @@ void RandomRounds::load_ended() {
   std::vector<std::string> names;
   for (const FaultRequest& card : random_.follows_dependencies ? untried() : std::vector<FaultRequest>())
     names.push_back(card_words(card));
+  for (const std::string& role : untried_outages()) names.push_back("long kill " + role);
   if (!names.empty())
     tally_.leave_unchecked("rounds-unplayed",
                            fmt::format("{}, because the load ended first", fmt::join(names, ", ")));

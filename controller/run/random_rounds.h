@@ -2,9 +2,13 @@
 // Plays random faults in rounds: one fault, its heal, and the recovery. No fault begins before the examiner
 // has seen the recovery from the one before. After a round without one, the nodes are restarted.
 //
-//   baseline -> fault -> recovery -> fault -> ...
+//   baseline -> fault -> recovery -> fault -> ... -> rest -> long outage -> recovery -> ...
 //                           \-> restart -> recovery -> fault -> ...
+//
+// A busy machine gets three times the limit for a recovery. If the system then comes back, its round is
+// played once more. If only the restart brings it back, the machine was not to blame.
 
+#include "checkers/simple/stall_times.h"
 #include "controller/run/examiner.h"
 #include "controller/run/fault_runner.h"
 
@@ -13,34 +17,62 @@ namespace ordeal {
 class RandomRounds {
  public:
   /// The references are the run's and must outlive this. Requires: plan.random_faults.
-  RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally, const Rng& rng);
+  RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally, Recorder& recorder,
+               const Rng& rng);
 
   /// To be asked at each step of the load. False: the load is to end.
   [[nodiscard]] bool run_due(Now now, MonotonicTime load_start, RunOutput& output);
   /// Tells the tally what an application did not meet.
   void load_ended();
+  /// Ordeal itself was stalled for this long, until now.
+  void stalled(Duration length, MonotonicTime now);
+  /// An idle client notices an outage in another way than a busy one, so the load rests before a long one.
+  [[nodiscard]] bool holds_load() const;
+  [[nodiscard]] bool is_in_long_round() const { return is_long_; }
 
  private:
-  enum class Stage : std::uint8_t { kBaseline, kFault, kRecovery, kOutOfTime };
+  enum class Stage : std::uint8_t { kBaseline, kRest, kFault, kRecovery, kOutOfTime };
 
   [[nodiscard]] bool run_recovery(Now now, RunOutput& output);
   [[nodiscard]] bool begin_next(MonotonicTime now);
   [[nodiscard]] std::vector<FaultRequest> untried() const;
+  [[nodiscard]] std::vector<std::string> untried_outages() const;
+  [[nodiscard]] bool begin_outage(MonotonicTime now);
+  /// Plays `due_`.
+  void begin_round(MonotonicTime now);
+  void begin_recovery(MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool recovered(MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool restart_or_end(bool has_failed, MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool waits_longer(MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool was_busy(MonotonicTime from, MonotonicTime to) const;
+  [[nodiscard]] bool may_restart() const { return !plan_.system.is_attached && !plan_.stop_at_violation; }
+  [[nodiscard]] Value::Map span_of_round(MonotonicTime end) const;
+  [[nodiscard]] std::string round_words() const;
 
   const Plan& plan_;
   const RandomFaults& random_;
   FaultRunner& faults_;
   Examiner& examiner_;
   Tally& tally_;
+  Recorder& recorder_;
   Rng rng_;
   FaultSchedule draws_;  ///< its times count from the latest heal
   Stage stage_ = Stage::kBaseline;
   MonotonicTime healed_;
   MonotonicTime load_limit_;
-  bool is_restarting_ = false;
   std::size_t round_ = 0;
-  std::string fault_;  ///< of this round, in words. Empty: it was not verified
   std::vector<FaultRequest> tried_;
+  std::set<std::string> tried_outages_;
+  StallTimes stalls_;
+  std::optional<Value::Map> late_round_;  ///< its span, while it is played once more
+
+  // Of the present round.
+  DueFault due_;
+  bool is_long_ = false;
+  std::string fault_;  ///< in words. Empty: it was not verified
+  MonotonicTime began_;
+  std::optional<MonotonicTime> overdue_since_;  ///< on a busy machine
+  std::optional<MonotonicTime> restarted_;
 };
 
 }  // namespace ordeal

@@ -392,6 +392,10 @@ void Recovery::take_answer(const Goal& goal, NodeId asked, const Op& completion,
   doubt.server_refused = doubt.server_refused || (completion.type == OpType::kFail && had_served);
   // What a node says tells more than a timeout.
   if (completion.type == OpType::kFail || doubt.error.empty()) doubt.error = completion.error;
+  if (goal.as_many_as.empty()) return;
+  std::string& own = doubt.errors[asked];
+  if (completion.type == OpType::kFail || own.empty()) own = completion.error;
+  doubt.error = doubt.errors[lost_node(goal.as_many_as, doubt.servers)];
 }
 
 // --- Time and blame ---------------------------------------------------------------------------------------

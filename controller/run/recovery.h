@@ -89,7 +89,8 @@ class Recovery : private ExaminerPart {
     bool server_refused = false;        ///< the node that served it last, which is then not merely busy
     bool distrusts_mismatches = false;  ///< one of them was certainly unfounded
     std::set<NodeId> servers = {};
-    std::string error = {};  ///< what the nodes last said
+    std::string error = {};  ///< what the nodes last said. If a node is lost, what that one did
+    std::map<NodeId, std::string> errors = {};
   };
   /// How an entry node has answered one kind of operation. The counts end at the first fault. A node that
   /// refuses may own only some keys, or may have led only for a while.

@@ -84,7 +84,9 @@ void RunLoop::State::record_platform_end(const NodeDeath& death) {
   Value::Map value{{"node", node_name(death.node)},
                    {"cause", death.cause},
                    {"earliest", std::max(Duration(), recorder.since_start(earliest)).ns()}};
-  if (faults.has_held(death.node, earliest)) value.emplace("excused", true);
+  // A liveness probe may outlast a short outage of a dependency, but need not outlast a long one.
+  const bool is_long = random_rounds && random_rounds->is_in_long_round();
+  if (is_long || faults.has_held(death.node, earliest)) value.emplace("excused", true);
   Op op = make_op(kNemesisProcess, kNodeEnded, {}, std::move(value));
   op.error = death.how;
   recorder.append(std::move(op), now.monotonic, *output);

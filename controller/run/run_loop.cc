@@ -4,6 +4,7 @@
 #include "checkers/simple/stall_times.h"
 #include "common/op_errors.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/command_terms.h"
 #include "controller/run/parts.h"
@@ -83,7 +84,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
   for (std::uint32_t i = 0; i < plan.load.concurrency; ++i) add_client();
   readiness.reset(at);
   if (plan.random_faults && plan.random_faults->in_rounds)
-    random_rounds.emplace(plan, faults, examiner, tally, rng);
+    random_rounds.emplace(plan, faults, examiner, tally, recorder, rng);
   // From the start, because the baseline may write before the load.
   if (auto checker = workload->live_checker(); checker.ok() && !plan.system.promises_other())
     live = *std::move(checker);
@@ -119,6 +120,7 @@ void RunLoop::State::note_stall(Duration length) {
   constexpr Duration kStallMin = milliseconds(100);
   if (length < kStallMin || !load_began || !examiner.is_in_charge()) return;
   length = std::min(length, now.monotonic - std::exchange(last_stall, now.monotonic));
+  if (random_rounds) random_rounds->stalled(length, now.monotonic);
   recorder.append(make_op(kNemesisProcess, kStalled, {}, Value::Map{{"ns", length.ns()}}), now.monotonic,
                   *output);
 }
@@ -228,14 +230,17 @@ bool RunLoop::State::stops_at_crash() const {
 
 /// In a round, a trigger skips only that round's time.
 MonotonicTime RunLoop::State::load_limit() const {
-  return load_start + plan.time_limit - (rounds.empty() ? faults.skipped() : Duration());
+  return load_start + longest_load(plan) - (rounds.empty() ? faults.skipped() : Duration());
 }
 
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
   // A planned change that went on without the load would look harmless.
   const bool is_over = now.monotonic >= load_limit() && !faults.is_changing();
-  if (stopped_at_violation || stops_at_crash() || has_lost_node || is_over ||
+  const bool ends_control = plan.control && now.monotonic >= load_start + plan.control->length &&
+                            tally.total().invoked >= plan.control->operations;
+  if (ends_control) recorder.append(make_op(kNemesisProcess, kControlEnded, {}), now.monotonic, *output);
+  if (stopped_at_violation || stops_at_crash() || has_lost_node || is_over || ends_control ||
       (random_rounds && !random_rounds->run_due(now, load_start, *output)) ||
       (!rounds.empty() && !rounds.run_due(now.monotonic, load_start, *output))) {
     begin_healing();

@@ -22,7 +22,8 @@ constexpr Duration kProgramGap = milliseconds(100);
 /// on.
 bool RunLoop::State::hold_load() {
   const bool was_held =
-      std::exchange(load_held, clients.faults().cutting_all() || examiner.asks_alone(now.monotonic));
+      std::exchange(load_held, clients.faults().cutting_all() || examiner.asks_alone(now.monotonic) ||
+                                   (random_rounds && random_rounds->holds_load()));
   if (was_held && !load_held) arrivals.resume(now.monotonic);
   return load_held;
 }

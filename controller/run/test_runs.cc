@@ -42,8 +42,9 @@ class TestRuns final : public CommandWatch {
 
   void run_due(Now now, RunOutput& output) override {
     const bool awaits_setup = is_quiet_since(now.monotonic) && !is_set_up();
-    if (may_ask(now.monotonic) && !awaits_setup && (!is_ending_ || progress_ == Progress::kOpen))
-      ask(kTestCommand, {}, std::max(plan_.expect_recovery, longest_ * 4), now, output);
+    if (!may_ask(now.monotonic) || awaits_setup || (is_ending_ && progress_ != Progress::kOpen)) return;
+    const Duration usual = std::max(plan_.expect_recovery, longest_ * 4);
+    ask(kTestCommand, {}, std::exchange(cut_, std::nullopt).value_or(usual), now, output);
   }
 
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) override {
@@ -52,8 +53,9 @@ class TestRuns final : public CommandWatch {
     const std::string error =
         has_ended ? detail_text(reply.completion.value, "error") : reply.completion.error;
     rest_until_ = now + kTestRest;
-    Op line =
-        make_op(kNemesisProcess, kTestRun, {}, Value::Map{{"began", recorder_.since_start(began).ns()}});
+    Op line = make_op(
+        kNemesisProcess, kTestRun, {},
+        Value::Map{{"began", recorder_.since_start(began).ns()}, {"node", node_name(reply.request.node)}});
     line.error = error;
     if (!error.empty() || passes_ == 0)
       set_detail(line.value, "output", detail_text(reply.completion.value, "output"));
@@ -102,6 +104,7 @@ class TestRuns final : public CommandWatch {
   int failures_ = 0;  ///< in a row, without a fault
   std::optional<MonotonicTime> failing_since_;
   bool is_ending_ = false;
+  std::optional<Duration> cut_ = plan_.control ? plan_.control->test_cut : std::nullopt;
 };
 
 }  // namespace

@@ -29,7 +29,10 @@ bool is_old(const fs::path& run, WallTime now) {
 bool is_dead(const Store& store, const std::string& id, WallTime now) {
   const fs::path run = store.root() / id;
   // First: most runs have no data any more, and a folder that only looks like one is no run.
-  if (!is_plain_directory(run / file_names::kData) && !is_plain_directory(run / kWorkOfRun)) return false;
+  const auto has_data = [](const fs::path& folder) {
+    return is_plain_directory(folder / file_names::kData) || is_plain_directory(folder / kWorkOfRun);
+  };
+  if (!has_data(run) && !has_data(run / file_names::kControl)) return false;
   const RunLock::Holder holder = RunLock::look(run);
   if (holder == RunLock::Holder::kLives || (holder == RunLock::Holder::kUnknown && !is_old(run, now)))
     return false;
@@ -65,6 +68,15 @@ std::uint64_t remove_databases(const fs::path& data) {
   return removed;
 }
 
+std::uint64_t remove_leftovers(const fs::path& run) {
+  const fs::path work = run / kWorkOfRun;
+  const std::uint64_t bytes =
+      remove_databases(run / file_names::kData) + (is_plain_directory(work) ? bytes_below(work) : 0);
+  std::error_code ignored;  // Ignored: the next run tries again.
+  fs::remove_all(work, ignored);
+  return bytes;
+}
+
 }  // namespace
 
 std::vector<SweptRun> sweep_dead_runs(const fs::path& store, WallTime now) {
@@ -73,11 +85,9 @@ std::vector<SweptRun> sweep_dead_runs(const fs::path& store, WallTime now) {
     for (const std::string& time : subdirectories(store / name)) {
       const std::string id = fmt::format("{}/{}", name, time);
       if (!is_dead(Store(store), id, now)) continue;
-      const fs::path work = store / id / kWorkOfRun;
-      const std::uint64_t bytes = remove_databases(store / id / file_names::kData) +
-                                  (is_plain_directory(work) ? bytes_below(work) : 0);
-      std::error_code ignored;  // Ignored: the next run tries again.
-      fs::remove_all(work, ignored);
+      const fs::path control = store / id / file_names::kControl;
+      const std::uint64_t bytes =
+          remove_leftovers(store / id) + (is_plain_directory(control) ? remove_leftovers(control) : 0);
       if (bytes > 0) swept.push_back({id, bytes});
     }
   }

@@ -213,6 +213,9 @@ struct RoundResult {
   std::vector<RoundAnomaly> anomalies;
   std::vector<RoundExit> exits;
   std::string name = {};  ///< "kill db", with any seed. Empty in a verdict that an earlier release stored
+  /// From 0 to 1: what users who arrive at a steady pace would have got while the fault was active.
+  std::optional<double> served_share = {};
+  bool forced_stop = false;  ///< a node did not stop within its grace period, and was killed
 };
 
 /// verdict.json.

@@ -161,6 +161,8 @@ static void json_fields(JsonFields& json, RoundResult& round) {
   json.field("ended_ns", round.ended);
   json.field("requests", round.requests);
   json.field("served", round.served);
+  json.field_if_set("served_share", round.served_share);
+  json.field_if_set("forced_stop", round.forced_stop);
   json.field("recovered_in_ns", round.recovered_in);
   json.field("never_recovered", round.never_recovered);
   json.field("data_checked", round.data_checked);

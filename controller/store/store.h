@@ -28,6 +28,7 @@ inline constexpr const char* kLive = "live.json";
 inline constexpr const char* kData = "data";
 inline constexpr const char* kSavedData = "saved-data";
 inline constexpr const char* kFileCalls = "file-calls.jsonl";
+inline constexpr const char* kControl = "control";
 inline constexpr const char* kLatest = "latest";
 }  // namespace file_names
 

@@ -92,12 +92,11 @@ void time_outages(const RoundFacts& facts, std::vector<TimedAnomaly>& all) {
   const HistoryTable& history = facts.history;
   for (const NodeEnd& crash : crashes(history))
     all.push_back({"crashed", history.time(crash.position), history.time(crash.position), false});
-  const StallTimes stalls(history);
-  for (const RecoveryProbe& probe :
-       history.find_name(kNoBaseline) ? std::vector<RecoveryProbe>() : recovery_probes(history)) {
+  for (const RecoveryProbe& probe : recovery_probes(history)) {
     const Duration began = history.time(probe.row.invoke);
     const Duration limit = began + facts.plan.expect_recovery;
-    if (!probe.row.completed() || history.time(probe.row.complete) <= limit || stalls.disturb(began, limit))
+    if (!probe.row.completed() || history.time(probe.row.complete) <= limit ||
+        is_excused_outage(facts, began, probe.row.invoke))
       continue;
     const Value goal = history.op(probe.row.invoke).value;
     const Value* key = goal.find("key");
@@ -138,6 +137,9 @@ TimedAnomaly time_witness(const RoundFacts& facts, const Witness& witness) {
   }
   // Without rounds, the examiner looks at these only in the end.
   const bool in_rounds = facts.plan.random_faults && facts.plan.random_faults->in_rounds;
+  if (const auto since = report::integer_member(history.op(shown_at(witness)).value, "since");
+      since && !in_rounds && witness.anomaly == "work-not-recovered")
+    anomaly.from = Duration(*since);
   if (!in_rounds && (witness.anomaly == "unhealthy" || witness.anomaly == "share-not-recovered"))
     anomaly.from = Duration();
   return anomaly;

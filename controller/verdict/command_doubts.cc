@@ -23,6 +23,30 @@ bool were_dead(const RoundFacts& facts, const std::vector<NodeId>& nodes, Durati
   });
 }
 
+/// Work that comes long after each write looks like a second copy of all.
+std::optional<VacuousReason> doubt_baseline(const Footprints& footprints) {
+  for (const auto& [place, right] : footprints.checked()) {
+    const std::int64_t now = footprints.baseline_now()[place];
+    const auto habit = footprints.habits().find(place);
+    if (now <= right || (habit != footprints.habits().end() && habit->second != Habit::kAddsLater)) continue;
+    return VacuousReason(
+        "no-footprint",
+        fmt::format("the baseline's writes left {}, but each had {} in the end. Either work comes "
+                    "late, or the system did everything twice. State the right `footprint` in "
+                    "system.yaml, with an expect.recovery that covers such work",
+                    footprint_text({{place, right}}), now));
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Footprints follow_footprints(const HistoryTable& history) {
+  Footprints footprints;
+  for (std::size_t i = 0; i < history.size(); ++i) footprints.add(history.op(i), i);
+  return footprints;
+}
+
 std::optional<VacuousReason> doubt_exit_code(const RoundFacts& facts, const Footprints& footprints) {
   for (const Footprints::WrongWrite& wrong : footprints.wrong()) {
     const Footprints::Write& write = footprints.write(wrong.number);
@@ -42,30 +66,13 @@ std::optional<VacuousReason> doubt_exit_code(const RoundFacts& facts, const Foot
   return std::nullopt;
 }
 
-/// Work that comes long after each write looks like a second copy of all.
-std::optional<VacuousReason> doubt_baseline(const Footprints& footprints) {
-  for (const auto& [place, right] : footprints.checked()) {
-    const std::int64_t now = footprints.baseline_now()[place];
-    if (now <= right) continue;
-    return VacuousReason(
-        "no-footprint",
-        fmt::format("the baseline's writes left {}, but each had {} in the end. Either work comes "
-                    "late, or the system did everything twice. State the right `footprint` in "
-                    "system.yaml, with an expect.recovery that covers such work",
-                    footprint_text({{place, right}}), now));
-  }
-  return std::nullopt;
-}
-
-}  // namespace
-
 std::int64_t first_beyond_page(const Footprints& footprints) {
-  if (!footprints.checked().contains(kReadPlace)) return 0;
+  if (!footprints.checked().contains(kReadPlace) || footprints.habits().contains(kReadPlace)) return 0;
   std::int64_t first = 0;
   std::int64_t missing = 0;
   for (std::int64_t n = footprints.last_number(); n > 0; --n) {
     if (footprints.counts_of(n)[kReadPlace] > 0) return missing >= kBeyondPageMin ? first : 0;
-    if (!footprints.write(n).is_acknowledged) continue;
+    if (!footprints.write(n).is_acknowledged || !footprints.counts_of(n).contains(kReadPlace)) continue;
     first = n;
     ++missing;
   }
@@ -87,6 +94,53 @@ std::optional<VacuousReason> doubt_footprints(const RoundFacts& facts, const Foo
                   "only a first page, let it print all writes or those of $MARK. Otherwise state "
                   "`footprint` in system.yaml",
                   beyond));
+}
+
+void doubt_error_replies(const RoundFacts& facts, const Footprints& footprints, Decision& decision) {
+  for (const std::size_t position : nemesis_lines(facts.history, kErrorReplies)) {
+    const Value line = facts.history.op(position).value;
+    const std::span<const Value> writes = detail_list(line, "writes");
+    for (const Value& each : writes) {
+      if (const std::int64_t* number = each.as_int();
+          number != nullptr && *number >= 1 && *number <= footprints.last_number())
+        decision.doubts.push_back(
+            {footprints.write(*number).ended, "`write` succeeded, but its reply stated an error"});
+    }
+    const std::string what = fmt::format("`write` exited with 0 for {} whose reply states an error",
+                                         plural(writes.size(), "missing write"));
+    const std::string replies =
+        detail_text(line, "reply").empty()
+            ? ""
+            : fmt::format(
+                  ". One such reply is {} and the usual one is {}", detail_text(line, "reply"),
+                  detail_text(line, "usual_reply").empty() ? "empty" : detail_text(line, "usual_reply"));
+    constexpr const char* kAdvice =
+        "Make `write` fail then, for example by adding `| grep -q WORD` with a word that only a success has";
+    decision.vacuous.emplace(decision.vacuous.begin(), "error-replies",
+                             fmt::format("{}{}. {}", what, replies, kAdvice));
+    // An invalid run loses its reasons for being vacuous.
+    if (std::ranges::count(decision.findings, Verdict::kInvalid, &Finding::verdict) > 0)
+      decision.unchecked.push_back(
+          {"error-replies", fmt::format("some writes, because {}. {}", what, kAdvice)});
+  }
+}
+
+std::optional<Duration> test_cut_short(const RoundFacts& facts) {
+  std::optional<Duration> cut;
+  for (const std::size_t position : nemesis_lines(facts.history, kTestRun)) {
+    const Op line = facts.history.op(position);
+    if (line.value.find("overdue") != nullptr) return cut;
+    const Duration began(detail_number(line.value, "began"));
+    const auto fault = std::ranges::find_if(facts.faults, [&](const FaultRecord& each) {
+      return each.began && began < each.proven_from() && each.from() < line.time;
+    });
+    if (line.error.empty()) {
+      cut.reset();
+    } else if (!cut && fault != facts.faults.end()) {
+      cut = fault->proven_from() - began;
+    }
+  }
+  return std::nullopt;
 }
 
 std::optional<VacuousReason> doubt_tests(const RoundFacts& facts) {

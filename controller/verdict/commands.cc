@@ -1,11 +1,10 @@
-// The verdict on a system's `commands`: the footprint of each write, or the runs of its test.
+// The verdict on a system's `commands`, and on the footprint of each write.
 
 #include "checkers/detail_members.h"
 #include "checkers/simple/judging.h"
 #include "checkers/simple/stall_times.h"
-#include "common/byte_text.h"
-#include "common/duration.h"
 #include "common/user_text.h"
+#include "controller/timeline/events.h"
 #include "controller/timeline/wording.h"
 #include "controller/verdict/command_doubts.h"
 
@@ -27,12 +26,6 @@ const DefectWords& words_of(Footprints::Defect defect) {
   return kDefectWords.at(static_cast<std::size_t>(defect));
 }
 
-Footprints follow_footprints(const HistoryTable& history) {
-  Footprints footprints;
-  for (std::size_t i = 0; i < history.size(); ++i) footprints.add(history.op(i), i);
-  return footprints;
-}
-
 Footprints::Counts checked_counts_of(const Footprints& footprints, std::int64_t number) {
   Footprints::Counts counts = footprints.counts_of(number);
   std::erase_if(counts,
@@ -47,11 +40,20 @@ void name_unchecked_places(const Footprints& footprints, FindingBuilder& builder
                             fmt::format("the marks in {}, because {}",
                                         terminal_text(fmt::to_string(fmt::join(places, ", ")), 1000), cause));
   };
+  std::vector<std::string> guessed;
   std::vector<std::string> windows;
   for (const auto& [place, count] : footprints.right()) {
-    if (!footprints.checked().contains(place)) windows.push_back(place);
+    if (!footprints.checked().contains(place))
+      (footprints.habits().contains(place) ? windows : guessed).push_back(place);
   }
-  leave(windows, "some left while no fault was active, as they leave a queue or a capped table");
+  leave(guessed, "some left while no fault was active, as they leave a queue or a capped table");
+  std::string cause = "marks leave it also without faults, as they leave a queue or a capped table";
+  std::vector<std::string> tables = windows;
+  std::erase(tables, kReadPlace);
+  if (!tables.empty())
+    cause += fmt::format(". To save the next control, add `ignore: [{}]` to `commands`",
+                         terminal_text(fmt::to_string(fmt::join(tables, ", ")), 1000));
+  leave(windows, cause);
   leave(footprints.uneven(),
         "the footprint lacks that place. If each write belongs there, state `footprint` in system.yaml");
 }
@@ -63,6 +65,7 @@ Value example_of(const Footprints& footprints, std::int64_t number, const char* 
   return Value::Map{{"mark", footprints.write(number).mark},
                     {"state", state},
                     {"counts", Value::Map(counts.begin(), counts.end())},
+                    {"reply", settled.member("replies").member(std::to_string(number))},
                     {"rows", own == nullptr ? Value() : *own}};
 }
 
@@ -73,7 +76,7 @@ std::string suspects_text(const RoundFacts& facts, const Footprints::WrongWrite&
   std::string before;
   for (const FaultRecord& fault : facts.faults) {
     if (!fault.began || fault.asked > wrong.to) continue;
-    before = printable(fault.kind + " " + describe_targets(fault, facts.plan.nodes));
+    before = fault_words(facts, fault);
     if (fault.to(wrong.to) >= wrong.from) names.push_back(before);
   }
   if (names.size() > kSuspectsMax) return fmt::format("Any of {} faults may be the cause", names.size());
@@ -81,15 +84,29 @@ std::string suspects_text(const RoundFacts& facts, const Footprints::WrongWrite&
   return before.empty() ? "It went wrong before any fault" : "It went wrong after the heal of " + before;
 }
 
+/// `end`: the time of the final count.
+std::string wait_text(const Footprints::Write& write, const Footprints::WrongWrite& wrong, Duration end) {
+  if (wrong.defect == Footprints::Defect::kDoubled) return {};
+  if (wrong.last_seen) return fmt::format(". It was still there at {:.1f} s", wrong.last_seen->seconds());
+  return fmt::format(". It was not there after {:.0f} s. If work may come later than that, raise --recovery",
+                     (end - write.ended).seconds());
+}
+
 void accuse_write(const RoundFacts& facts, const Footprints& footprints, const Footprints::WrongWrite& wrong,
-                  FindingBuilder& builder) {
+                  Duration end, FindingBuilder& builder) {
   const Footprints::Write& write = footprints.write(wrong.number);
   const std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
+  const bool needs_no_fault = std::ranges::any_of(footprints.habits(), [&](const auto& each) {
+    return each.second == Habit::kErrs &&
+           footprints.counts_of(wrong.number)[each.first] != footprints.right().at(each.first);
+  });
   accuse(builder, words_of(wrong.defect).code, {{write.invoke, write.complete, "it left " + left}},
-         fmt::format("the write of {} {}, and left {}. Each write should leave {}. {}",
+         fmt::format("the write of {} {}, and left {}. Each write should leave {}. {}{}",
                      terminal_text(write.mark),
                      write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
-                     footprint_text(footprints.checked()), suspects_text(facts, wrong)));
+                     footprint_text(footprints.checked()),
+                     needs_no_fault ? "This also happens without faults" : suspects_text(facts, wrong),
+                     wait_text(write, wrong, end)));
 }
 
 Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
@@ -120,7 +137,7 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
     if (!wrong.is_violation) continue;
     if (builder.figure(words.code) == 0)
       examples.push_back(example_of(footprints, wrong.number, words.state, final_line));
-    accuse_write(facts, footprints, wrong, builder);
+    accuse_write(facts, footprints, wrong, history.time(settled.back()), builder);
   }
   std::vector<std::string> totals;
   for (const DefectWords& words : kDefectWords) {
@@ -137,71 +154,30 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   builder.count("unknown-half-done", unfinished);
   if (!totals.empty()) builder.note("examples", std::move(examples));
   const std::string acknowledged = report::count_words(footprints.count_acknowledged());
-  const char* apart = builder.figure("excused") > 0 ? ", apart from those that Ordeal's own restart hit" : "";
+  std::string apart = builder.figure("excused") > 0 ? ", apart from those that Ordeal's own restart hit" : "";
+  if (const std::int64_t pending = footprints.count_pending(history.time(settled.back())); pending > 0)
+    apart += fmt::format(", except for the last {}, which never showed", report::count_words(pending));
   Finding finding = std::move(builder).finish(fmt::format(
       "each of {} acknowledged writes left {}{}", acknowledged, footprint_text(footprints.checked()), apart));
   if (!totals.empty())
     finding.why = fmt::format("of {} writes, {}", report::count_words(footprints.last_number()),
                               fmt::join(totals, " and "));
-  if (!totals.empty() && first_beyond_page(footprints) > 0)
-    finding.why += ". `read` shows only the first writes. If it prints one page, correct it";
+  if (!totals.empty() && first_beyond_page(footprints) > 0) finding.why += fmt::format(". {}", kPageAdvice);
   return finding;
-}
-
-void judge_background_work(const RoundFacts& facts, Decision& decision) {
-  Finding finding{"background-work", Verdict::kInvalid, "", {}, {}};
-  for (const std::size_t position : nemesis_lines(facts.history, kWorkStalled)) {
-    Witness& witness = finding.witnesses.emplace_back();
-    witness.anomaly = "work-not-recovered";
-    witness.why = witness.summary = fmt::format(
-        "writes were acknowledged again after a heal, but none got its whole footprint for more than {}. A "
-        "worker "
-        "may have stopped taking jobs. The limit is expect.recovery",
-        print_duration(facts.plan.expect_recovery));
-    finding.why = witness.why;
-    witness.stuck = {
-        {position, std::nullopt,
-         plural(detail_number(facts.history.op(position).value, "writes"), "write") + " waited"}};
-  }
-  if (!finding.witnesses.empty()) decision.findings.push_back(std::move(finding));
-}
-
-Finding judge_tests(const Plan& plan, const HistoryTable& history) {
-  FindingBuilder builder(kTestChecker);
-  bool is_passing = false;
-  for (const std::size_t position : nemesis_lines(history, kTestRun)) {
-    const Op line = history.op(position);
-    const bool in_fault = line.value.find("in_fault") != nullptr;
-    builder.add(line.error.empty() ? "passed" : in_fault ? "failed-in-faults" : "failed", 1);
-    if (!in_fault) is_passing = line.error.empty();
-    if (line.value.find("overdue") == nullptr) continue;
-    accuse(builder, "test-not-recovered",
-           {{position, std::nullopt, fmt::format("the last run ended at {:.3f} s", line.time.seconds())}},
-           fmt::format("`test` passed before the first fault, but still failed more than {} after a "
-                       "heal: {}",
-                       print_duration(plan.expect_recovery), terminal_text(line.error, 500)));
-  }
-  if (builder.figure("failed-in-faults") == 0)
-    builder.leave_unchecked("test-unaffected",
-                            "whether `test` uses the system, because no fault made it fail");
-  if (!is_passing) builder.give_up("`test` did not pass in the end");
-  const std::string why = fmt::format("`test` passed {}, also in the end. It failed {} during faults",
-                                      plural(builder.figure("passed"), "time"),
-                                      plural(builder.figure("failed-in-faults"), "time"));
-  return std::move(builder).finish(why);
 }
 
 }  // namespace
 
 void judge_commands(const RoundFacts& facts, Decision& decision) {
   if (!uses_commands(facts.plan)) return;
+  judge_setup_and_read(facts, decision);
   const bool writes = counts_marks(facts.plan);
   const Footprints footprints = follow_footprints(facts.history);
   if (std::optional<VacuousReason> doubt = writes ? doubt_footprints(facts, footprints) : doubt_tests(facts))
     return void(decision.vacuous.insert(decision.vacuous.begin(), *std::move(doubt)));
-  decision.findings.push_back(writes ? judge_footprints(facts, footprints)
-                                     : judge_tests(facts.plan, facts.history));
-  judge_background_work(facts, decision);
+  decision.findings.push_back(writes ? judge_footprints(facts, footprints) : judge_tests(facts));
+  judge_background_work(facts, footprints, decision);
+  doubt_error_replies(facts, footprints, decision);
 }
 
 void explain_undecided_commands(Decision& decision) {
@@ -209,6 +185,13 @@ void explain_undecided_commands(Decision& decision) {
     return (finding.checker == kFootprintsChecker || finding.checker == kTestChecker) &&
            finding.verdict == Verdict::kUnknown && !decision.vacuous.empty();
   });
+}
+
+Duration marks_checked_until(const HistoryTable& history, const Decision& decision) {
+  if (std::ranges::count(decision.findings, kFootprintsChecker, &Finding::checker) == 0) return {};
+  const Footprints footprints = follow_footprints(history);
+  const Duration end = report::last_time(history);
+  return footprints.count_pending(end) > 0 ? footprints.pending_since() : end;
 }
 
 std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history) {

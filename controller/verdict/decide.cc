@@ -4,6 +4,7 @@
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
 #include "controller/verdict/assertions.h"
+#include "controller/verdict/control.h"
 #include "controller/verdict/rounds.h"
 
 #include <algorithm>
@@ -112,6 +113,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   if (facts) {
     excuse_outages(*facts, decision);
     excuse_restarts(*facts, decision);
+    if (evidence.real) judge_control(*facts, decision);
     explain_undecided_commands(decision);
     if (evidence.real) blame_hidden_outages(*facts, decision);
   }

@@ -45,6 +45,12 @@ struct Evidence {
   std::optional<Finding> broken_invariant = {};  ///< what the simulator found beside the checkers
 };
 
+/// Why the round at this time is inconclusive.
+struct RoundDoubt {
+  Duration time;
+  std::string why;
+};
+
 struct Decision {
   report::RunVerdict verdict = report::RunVerdict::kUnknown;
   std::vector<Finding> findings;  ///< worst first
@@ -52,8 +58,9 @@ struct Decision {
   std::vector<Unchecked> unchecked;  ///< without those of the findings
   std::vector<report::RoundResult> rounds;
   std::vector<Duration> stalled = {};  ///< when something went wrong that a stall of Ordeal may explain
-  bool beyond_promise = false;         ///< the plan exceeds what the system guarantees to survive
-  Status agreement;                    ///< an error if the load saw a violation that every checker denies
+  std::vector<RoundDoubt> doubts = {};
+  bool beyond_promise = false;  ///< the plan exceeds what the system guarantees to survive
+  Status agreement;             ///< an error if the load saw a violation that every checker denies
 };
 
 /// `plan` may be null unless the run is real or simulated. Requires: history.check_well_formed().

@@ -33,9 +33,10 @@ std::unique_ptr<Checker> make_recovery_checker(const Plan& plan) {
   // With a limit that no outage reaches, the checker still reports crashes.
   limits.recovery_seconds = may_overload(plan) ? kLongerThanAnyRunSeconds : plan.expect_recovery.seconds();
   limits.examiner_decides = examiner_watches_load(plan);
+  const bool has_long_outages = plan.random_faults && plan.random_faults->outage > Duration();
   // Only the examiner knows whether a restarted node is still starting.
-  limits.load_proves_outages =
-      leader_has_clients(plan) && !policy_may_starve_clients(plan) && !plan.system.declares_start_timeout;
+  limits.load_proves_outages = leader_has_clients(plan) && !policy_may_starve_clients(plan) &&
+                               !plan.system.declares_start_timeout && !has_long_outages;
   // Clients that miss a node may miss the only one that takes writes. Locks and scripts make some kinds wait.
   const bool reach_all = !plan.client.sticky || plan.load.concurrency >= plan.nodes;
   // An operation of a system's own workload may be refused for good, as a booking is when all is sold.

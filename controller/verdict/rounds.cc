@@ -11,11 +11,15 @@
 #include "controller/run/backlog.h"
 #include "controller/run/command_terms.h"
 #include "controller/run/health_watch.h"
+#include "controller/run/round_terms.h"
 #include "controller/run/served_share.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/events.h"
+#include "controller/verdict/steady_users.h"
 
 #include <fmt/format.h>
+
+#include <cmath>
 
 namespace ordeal::verdict {
 namespace {
@@ -26,7 +30,7 @@ using report::RoundResult;
 class RoundTable {
  public:
   explicit RoundTable(const RoundFacts& facts)
-      : facts_(facts), history_(facts.history), end_(report::last_time(history_)) {}
+      : facts_(facts), history_(facts.history), end_(report::last_time(history_)), users_(facts) {}
 
   std::vector<RoundResult> judge(const Decision& decision) && {
     for (const FaultRecord& fault : facts_.faults) add_fault(fault);
@@ -34,7 +38,19 @@ class RoundTable {
     for (const report::TimeBounds& restart : restart_times(facts_)) {
       if (RoundResult* round = round_at(restart.earliest)) round->ended = restart.earliest;
     }
+    for (const std::size_t line : nemesis_lines(history_, kLongOutage)) {
+      if (RoundResult* round = round_at(history_.time(line))) {
+        round->name = "long " + round->name;
+        round->fault = "long " + round->fault;
+      }
+    }
+    for (const auto& [time, why] : decision.doubts) {
+      if (RoundResult* round = round_at(time)) lower(*round, RoundOutcome::kInconclusive, why);
+    }
+    measure_shares();
     measure_recoveries();
+    wait_for_commands();
+    doubt_recoveries();
     count_exits();
     for (const Duration time : decision.stalled) {
       if (RoundResult* round = round_at(time))
@@ -44,10 +60,10 @@ class RoundTable {
     if (!rounds_.empty() && !decision.vacuous.empty())
       lower(rounds_.back(), RoundOutcome::kInconclusive, "the run is vacuous");
     // Nobody knows whether a checker program looks at data. Marks are counted before any later restart.
-    bool data_checked = decision.vacuous.empty() &&
-                        (restart_times(facts_).empty() || counts_marks(facts_.plan)) &&
-                        (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty()) &&
-                        facts_.plan.system.level != kTestChecker;
+    bool data_checked =
+        (counts_marks(facts_.plan) || (decision.vacuous.empty() && restart_times(facts_).empty())) &&
+        (!has_own_workload(facts_.plan) || !facts_.plan.system.level.empty()) &&
+        facts_.plan.system.level != kTestChecker;
     Duration examples_from = end_;
     for (const Finding& finding : decision.findings) {
       data_checked = data_checked && finding.verdict != Verdict::kUnknown;
@@ -59,8 +75,10 @@ class RoundTable {
         assign(anomaly);
       }
     }
+    const Duration checked_until = counts_marks(facts_.plan) ? marks_checked_until(history_, decision) : end_;
     for (RoundResult& round : rounds_) {
-      round.data_checked = data_checked && round.recovered_in;
+      round.data_checked =
+          data_checked && round.recovered_in && round.healed + *round.recovered_in <= checked_until;
       if (round.began > examples_from)
         lower(round, RoundOutcome::kInconclusive,
               "the checker names only the first anomalies, which came earlier");
@@ -104,13 +122,12 @@ class RoundTable {
     round.healed = std::max(round.healed, fault.to(end_));
     if (!round.fault.ends_with("...")) {
       round.fault += is_first ? "" : ", ";
-      round.fault += round.fault.size() > kFaultTextMax
-                         ? "..."
-                         : printable(fault.kind + " " + describe_targets(fault, facts_.plan.nodes));
+      round.fault += round.fault.size() > kFaultTextMax ? "..." : fault_words(facts_, fault);
     }
     const auto [requests, served] = served_during(facts_, fault);
     round.requests += requests;
     round.served += served;
+    round.forced_stop = round.forced_stop || was_forced_to_stop(fault);
     const report::PhaseSpan* load = load_phase(facts_.info);
     const std::optional<std::string> idle = fault.began
                                                 ? why_without_effect(fault, load != nullptr ? load->to : end_)
@@ -119,6 +136,42 @@ class RoundTable {
     if (idle) return;
     round.outcome = RoundOutcome::kPassed;
     round.why.clear();
+  }
+
+  /// Each fault of a round weighs as much as it lasted.
+  void measure_shares() {
+    std::map<RoundResult*, std::pair<double, double>> seconds;  // served, and all
+    for (const FaultRecord& fault : facts_.faults) {
+      const std::optional<double> share = users_.share_served(fault);
+      if (!share || round_at(fault.asked) == nullptr) continue;
+      const double length = std::max(fault.proven_to(end_) - fault.proven_from(), nanoseconds(1)).seconds();
+      auto& [served, all] = seconds[round_at(fault.asked)];
+      served += *share * length;
+      all += length;
+    }
+    for (const auto& [round, time] : seconds)
+      round->served_share = std::round(1000 * time.first / time.second) / 1000;
+  }
+
+  /// After a failed call of `setup` or `read`, the recovery lasts until that command's first success.
+  void wait_for_commands() {
+    std::map<std::pair<RoundResult*, std::string>, std::optional<Duration>> back;
+    for (std::size_t i = 0; i < history_.size() && uses_commands(facts_.plan); ++i) {
+      RoundResult* round = round_at(history_.time(i));
+      if (round == nullptr || (history_.f_text(i) != kCommandRun && history_.f_text(i) != kMarkCount))
+        continue;
+      const Op line = history_.op(i);
+      const std::string command = line.f == kMarkCount ? "read" : detail_text(line.value, "command");
+      const auto [entry, is_first] = back.try_emplace({round, command});
+      if (line.value.find("overdue") != nullptr) entry->second.reset();
+      if (line.error.empty() && !entry->second)
+        entry->second = is_first ? round->healed : Duration(detail_number(line.value, "began"));
+    }
+    for (const auto& [which, time] : back) {
+      std::optional<Duration>& recovery = which.first->recovered_in;
+      if (recovery)
+        recovery = time ? std::optional(std::max(*recovery, *time - which.first->healed)) : std::nullopt;
+    }
   }
 
   /// A recovery ends with the first answer after the heal, or with the last wait of the examiner.
@@ -169,6 +222,13 @@ class RoundTable {
     for (const RoundResult& round : rounds_)
       harmful_until_.push_back(round.recovered_in ? round.healed + *round.recovered_in : round.ended);
     for (const std::size_t line : nemesis_lines(history_, kCaughtUp)) waited(line, history_.time(line));
+    for (RoundResult& round : rounds_) {
+      if (round.recovered_in)
+        round.recovered_in = std::max(*round.recovered_in, users_.back_at(round) - round.healed);
+    }
+  }
+
+  void doubt_recoveries() {
     const StallTimes stalls(history_);
     for (RoundResult& round : rounds_) {
       if (history_.find_name(kNoBaseline))
@@ -236,11 +296,16 @@ class RoundTable {
   const RoundFacts& facts_;
   const HistoryTable& history_;
   const Duration end_;
+  const SteadyUsers users_;
   std::vector<RoundResult> rounds_;
   std::vector<Duration> harmful_until_;  ///< of each round
 };
 
 }  // namespace
+
+std::string fault_words(const RoundFacts& facts, const FaultRecord& fault) {
+  return printable(fault.kind + " " + describe_targets(fault, facts.plan.nodes));
+}
 
 std::vector<RoundResult> judge_rounds(const RoundFacts& facts, const Decision& decision) {
   return RoundTable(facts).judge(decision);

@@ -14,6 +14,9 @@ struct RoundFacts {
   const std::vector<OperationRow> operations = history.operations();
 };
 
+/// "kill n2".
+[[nodiscard]] std::string fault_words(const RoundFacts& facts, const FaultRecord& fault);
+
 // shares.cc
 inline constexpr std::string_view kSharesChecker = "served";
 /// The load's requests while the fault was active, except those at `ignored`, and how many were served.
@@ -36,10 +39,15 @@ void add_hinted(Witness witness, const std::string& hint, Finding& finding);
 /// A container that a liveness probe or its memory limit ends has crashed.
 void judge_platform_ends(const RoundFacts& facts, Decision& decision);
 
-// busy_machine.cc
+// outage_excuses.cc
 /// Makes the run vacuous, once. `what` completes "... which may be why".
 void blame_stall(const std::string& what, Decision& decision);
-/// An outage proves nothing without a baseline, or while Ordeal itself was stalled.
+/// When the time to recover began. Requires: it is the witness of an outage, and is shown in the history.
+[[nodiscard]] Duration outage_start(const RoundFacts& facts, const Witness& witness);
+/// Whether `excuse_outages` excuses the one that began then, and that this line reports.
+[[nodiscard]] bool is_excused_outage(const RoundFacts& facts, Duration from, std::size_t line);
+/// An outage proves nothing without a baseline, while Ordeal itself was stalled, or if the control had it
+/// too.
 void excuse_outages(const RoundFacts& facts, Decision& decision);
 
 // hidden_outages.cc
@@ -76,6 +84,8 @@ void excuse_restarts(const RoundFacts& facts, Decision& decision);
 void judge_commands(const RoundFacts& facts, Decision& decision);
 /// Drops that finding if it is unknown and the run is vacuous, whose reasons then say why.
 void explain_undecided_commands(Decision& decision);
+/// The writes up to this time were read and judged.
+[[nodiscard]] Duration marks_checked_until(const HistoryTable& history, const Decision& decision);
 [[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);
 
 // round_names.cc

@@ -4,6 +4,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 #include "controller/run/parts.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/events.h"
@@ -80,9 +81,16 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
     unchecked.push_back(
         {"parts-spared",
          "the connections between the nodes, which met no fault. Only those of the clients did"});
-  Duration longest;
-  for (const report::FaultRecord& fault : faults)
-    longest = std::max(longest, fault.to(report::last_time(history)) - fault.from());
+  const auto length_of = [&](const FaultRecord& fault) {
+    return fault.to(report::last_time(history)) - fault.from();
+  };
+  const FaultRecord& longest_fault = *std::ranges::max_element(faults, {}, length_of);
+  const Duration longest = length_of(longest_fault);
+  if (!info.components.empty() || uses_commands(plan))
+    unchecked.push_back(
+        {"longer-faults",
+         fmt::format("longer faults. The longest was {} {}, which lasted {:.1f} s", longest_fault.kind,
+                     describe_targets(longest_fault, plan.nodes), longest.seconds())});
   add_unchanged_leader(plan, info.leaders, longest, unchecked);
   if (const auto damage = std::ranges::find(faults, true, &report::FaultRecord::lasting);
       damage != faults.end()) {

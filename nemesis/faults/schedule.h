@@ -41,6 +41,9 @@ struct RandomFaults {
   bool in_rounds = false;
   /// Not empty: these are dealt in place of `kinds`. Set before the load, when the connections are known.
   std::vector<FaultRequest> deck = {};
+  /// After the other rounds, each component that others connect to is killed for this long. Zero: none is.
+  Duration outage = {};
+  bool overtime = false;  ///< those outages may go on beyond the time limit
 
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };

@@ -77,7 +77,7 @@ class Long(Application):
 
     def test_a_job_table_a_slow_worker_a_capped_feed_and_cached_logins_are_valid(self):
         self.run_system(0)
-        self.assertIn("the marks in feed, because some left", " ".join(self.said.split()))
+        self.assertIn("add `ignore: [feed]` to `commands`", " ".join(self.said.split()))
         self.assertNotIn("because the load ended first", self.said)
 
     def test_an_ignored_table_is_not_checked(self):

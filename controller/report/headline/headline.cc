@@ -256,6 +256,10 @@ class Writer {
       add_sentence(tale, capitalised(finding.why));
       return compose_sentence("", tale);
     }
+    // Their sentences name the fault.
+    if (finding.checker == "background-work" || finding.checker == "command-recovery" ||
+        finding.checker == "test-command")
+      return compose_sentence("", tale);
     // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
             /*names_earlier_faults=*/witness != nullptr && witness->anomaly != "system-invariant");

@@ -9,6 +9,7 @@
 #include "controller/run/command_terms.h"
 #include "controller/systems/commands/command_shell.h"
 #include "controller/systems/commands/databases.h"
+#include "controller/systems/credentials.h"
 #include "controller/systems/http/http_client.h"
 #include "controller/systems/http/http_command.h"
 #include "os/clocks.h"
@@ -20,7 +21,9 @@
 #include <netdb.h>
 #include <sys/socket.h>
 
+#include <chrono>
 #include <cstring>
+#include <thread>
 
 namespace ordeal::commands {
 
@@ -37,6 +40,9 @@ static void json_fields(JsonFields& json, CountRequest& request) {
 namespace {
 
 constexpr Duration kReadTimeout = seconds(30);
+/// The read of one mark is repeated after a pause that doubles from the first of these up to the second.
+constexpr std::chrono::milliseconds kReadPauseMin(25);
+constexpr std::chrono::milliseconds kReadPauseMax(800);
 constexpr std::size_t kTestOutputBytesMax = 8000;
 constexpr std::size_t kReplyBytesMax = 2000;
 /// The first `setup` ends this much before Ordeal's own wait, so that its message is the one that counts.
@@ -63,7 +69,8 @@ Value::Map outcome_of(const CommandResult& result) {
   Value::Map answer = outcome_of(result.error());
   const std::string reply =
       result.ok() ? "exit code 0\n" + result.batch.output.substr(0, kReplyBytesMax) : result.error();
-  answer["calls"] = Value::List{Value::Map{{"command", result.command}, {"reply", printable(reply)}}};
+  answer["calls"] = Value::List{
+      Value::Map{{"command", result.command}, {"reply", printable(env::mask_credentials(reply))}}};
   return answer;
 }
 
@@ -228,8 +235,9 @@ class CommandClient {
       for (std::size_t at = 0; (at = lower.find(mark_of(number), at)) != std::string::npos; ++at) ++count;
       return count;
     };
-    const CommandResult absent = read(0);
-    if (!absent.is_bounded) return Error{ErrorCode::kUnavailable, "`read` " + absent.error()};
+    CommandResult absent = read(0);
+    if (!absent.ok() && absent.is_bounded) absent = read(0);  // The first may have been refused by chance.
+    if (!absent.is_bounded) return Error{ErrorCode::kUnavailable, absent.error()};
     std::map<std::int64_t, std::int64_t> counts;
     find_marks(absent.batch.output, settings_.mark_prefix, [&](std::int64_t number) { ++counts[number]; });
     Value::List runs;
@@ -242,13 +250,18 @@ class CommandClient {
     const MonotonicTime enough = os::monotonic_now() + (deadline - os::monotonic_now()) / 4;
     for (const std::int64_t number : request.marks) {
       if (os::monotonic_now() > enough) break;
-      const CommandResult result = read(number);
-      if (!result.ok() && refusal(result, number) != refusal(absent, 0))
-        return Error{ErrorCode::kUnavailable, "`read` " + result.error()};
+      CommandResult result = read(number);
+      const auto is_refused = [&] { return !result.ok() && refusal(result, number) != refusal(absent, 0); };
+      for (auto pause = kReadPauseMin; is_refused() && result.is_bounded && pause <= kReadPauseMax;
+           pause *= 2) {
+        std::this_thread::sleep_for(pause);
+        result = read(number);
+      }
+      if (is_refused()) return Error{ErrorCode::kUnavailable, result.error()};
       has_succeeded = has_succeeded || result.ok();
       counts[number] = std::max<std::int64_t>(occurrences(result, number) - occurrences(absent, 0), 0);
     }
-    if (!has_succeeded) return Error{ErrorCode::kUnavailable, "`read` " + absent.error()};
+    if (!has_succeeded) return Error{ErrorCode::kUnavailable, absent.error()};
     for (const auto& [number, count] : counts) add_to_runs(runs, number, count);
     return runs;
   }
@@ -272,7 +285,7 @@ class CommandClient {
     const bool reads = request->all_tables || std::ranges::count(request->places, kReadPlace) > 0;
     if (shell.has("read") && reads && !request->shows_rows) {
       Result<Value::List> runs = read_marks(shell, *request, deadline);
-      if (!runs.ok()) return outcome_of(runs.error().message);
+      if (!runs.ok()) return ok_with(Value::Map{{"read_error", runs.error().message}});
       places[kReadPlace] = *std::move(runs);
     }
     answer["places"] = std::move(places);

@@ -9,6 +9,7 @@
 #include "common/duration.h"
 #include "common/op_errors.h"
 #include "common/route_errors.h"
+#include "controller/run/round_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -283,7 +284,12 @@ class HttpCheck {
     const auto since_heal = [&](std::uint32_t position) {
       return history_.time(position) - history_.time(healed);
     };
-    if (answered && since_heal(end) <= recovery_) {
+    Duration limit = recovery_;
+    for (const std::size_t line : nemesis_lines(history_, kLongOutage)) {
+      if (healed < line && line < next)
+        limit = recovery_ + Duration(detail_number(history_.op(line).value, "extra_ns"));
+    }
+    if (answered && since_heal(end) <= limit) {
       if (recoveries_++ == 0 || since_heal(end) > slowest_.first) slowest_ = {since_heal(end), target.name};
       return end;
     }
@@ -291,22 +297,21 @@ class HttpCheck {
     // A request may be lost, so its failure shows only that the target was down when it was sent. A recovery
     // probe is many requests.
     const bool failed_late = std::ranges::any_of(failed, [&](const OperationRow& row) {
-      return since_heal(history_.process(row.invoke) == kNemesisProcess ? row.complete : row.invoke) >
-             recovery_;
+      return since_heal(history_.process(row.invoke) == kNemesisProcess ? row.complete : row.invoke) > limit;
     });
-    if (failed_late || (answered && (since_heal(first_ok->invoke) <= recovery_ || had_retries(*first_ok)))) {
+    if (failed_late || (answered && (since_heal(first_ok->invoke) <= limit || had_retries(*first_ok)))) {
       accuse(target, healed, failed,
              fmt::format(
                  "{} did not recover: it gave no good answer for {:.1f}s after {} had ended{}. The limit "
                  "is {} (--set recovery)",
                  target.name, since_heal(answered ? end : failed.back().complete).seconds(), hit.what,
-                 errors_text(failed), print_duration(recovery_)));
+                 errors_text(failed), print_duration(limit)));
     } else if (!answered && next < size_) {
       ++recoveries_cut_short_;
     } else {
       give_up(fmt::format(
           "the recovery of {} from {} was not checked, because it got no request near the limit of {}",
-          target.name, hit.what, print_duration(recovery_)));
+          target.name, hit.what, print_duration(limit)));
     }
     return end;
   }
@@ -447,7 +452,8 @@ class HttpCheck {
     }
     if (recoveries_ > 0)
       text += fmt::format(". {} of {} recoveries took less than {}; the slowest took {:.1f}s ({})",
-                          recoveries_, recoveries_ + recoveries_cut_short_, print_duration(recovery_),
+                          recoveries_, recoveries_ + recoveries_cut_short_,
+                          slowest_.first > recovery_ ? "their limits" : print_duration(recovery_),
                           slowest_.first.seconds(), slowest_.second);
     return text;
   }

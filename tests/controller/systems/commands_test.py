@@ -53,13 +53,14 @@ class Commands(unittest.TestCase):
         (self.top / "toy").mkdir()
         (self.top / "toy/server.py").write_text(SERVER)
 
-    def run_toy(self, expected, commands, *says, mode="keeps", events=KILL, **keys):
+    def run_toy(self, expected, commands, *says, mode="keeps", events=KILL, flags=(), **keys):
         system = {"version": 1, "name": "toy", "nodes": 1, "options": {"port": 8080}, "commands": commands,
                   "node": {"processes": {"web": ["/usr/bin/python3", "-S", "{{folder}}/server.py", mode]}},
                   "plan": {"time_limit": "3s", "expect": {"recovery": "3s", "operations": 3},
                            "faults": {"events": events}}, **keys}
         (self.top / "toy/system.yaml").write_text(json.dumps(system))
-        done = subprocess.run([os.environ["ORDEAL"], "run", "--system", "toy", "--verbose"], cwd=self.top,
+        command = [os.environ["ORDEAL"], "run", "--system", "toy", "--verbose", *flags]
+        done = subprocess.run(command, cwd=self.top,
                               env={**os.environ, "UNDECLARED": "1", "TOY_TOKEN": "quince-0815"}, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.assertEqual(done.returncode, expected, done.stdout)
@@ -83,8 +84,21 @@ class Short(Commands):
 
     def test_a_test_that_fails_after_a_heal_is_invalid(self):
         self.run_toy(1, {"test": 'echo "<b>suite</b>"; curl -fsS "$URL/check"'}, "Failed test",
-                     "1 round: 1 failed", mode="breaks")
+                     "1 round: 1 failed", "because --no-control was given", mode="breaks",
+                     flags=["--no-control"])
+        self.assertFalse((self.top / "store/latest/control").exists())
         self.assertIn("&lt;b&gt;suite", self.stored("report.html"))
+
+    def test_a_suite_that_a_fault_cuts_short_may_leave_data(self):
+        # The third run is the first of the load. It lasts until the server is gone, or until it is ended.
+        suite = ("mkdir alice; echo >> runs; "
+                 'while test $(wc -l < runs) = 3; do curl -fsS "$URL/check"; done; rmdir alice')
+        self.run_toy(2, {"test": suite}, "this also happens without faults", "may have left data")
+        self.assertIn("File exists", self.stored("control/history.jsonl"))
+
+    def test_a_single_failed_read_is_repeated(self):
+        read = 'echo >> reads; test $(($(wc -l < reads) % 7)) != 0; curl -fsS "$URL/$MARK"'
+        self.run_toy(0, {"write": WRITE, "read": read, "footprint": {"read": 1}})
 
     def test_a_missing_or_endless_command_is_refused(self):
         self.run_toy(254, {"write": "no-such-program", "read": READ}, "no-such-program: not found")
@@ -131,13 +145,22 @@ class Long(Commands):
         self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/first"'}, "only a first page",
                      events=[{"at": "2500ms", "for": "200ms", "fault": "kill"}])
 
+    def test_a_first_page_that_fills_after_a_fault_accuses_nobody(self):
+        self.run_toy(2, {"write": WRITE, "read": f"{READ} > page; head -n 24 page"},
+                     "this also happens without faults", "only a first page")
+
+    def test_an_error_in_a_reply_is_shown_beside_the_usual_one(self):
+        write = (f'case $MARK in *15) echo \'{{"error": "busy"}}\' ;; *) {WRITE}; echo stored ;; esac')
+        self.run_toy(2, {"write": write, "read": READ}, '{"error": "busy"}', "the usual one is stored",
+                     events=[{"at": "1s", "for": "300ms", "fault": "pause"}])
+
     def test_a_write_that_cannot_fail_accuses_nobody(self):
         self.run_toy(2, {"write": f"{WRITE} | cat", "read": READ}, "while its node was dead",
                      events=LONG_KILL)
 
     def test_work_that_comes_after_the_baseline_accuses_nobody(self):
-        read = f"{READ}; test $(wc -l < {self.top}/setups) -le 2 || {READ}"
-        self.run_toy(2, {"setup": f"echo >> {self.top}/setups", "write": WRITE, "read": read},
+        read = f"{READ}; test $(wc -l < setups) -le 2 || {READ}"
+        self.run_toy(2, {"setup": "echo >> setups", "write": WRITE, "read": read},
                      "but each had 2 in the end")
 
     def test_a_slow_count_is_not_taken_for_restless_marks(self):
@@ -165,8 +188,8 @@ class Long(Commands):
 
     def test_a_setup_that_fails_after_a_heal_keeps_the_old_login(self):
         setup = f"echo >> {self.top}/setups; test $(wc -l < {self.top}/setups) -le 2 > token; echo a > token"
-        self.run_toy(0, {"setup": setup, "write": f"test -s token; {WRITE}", "read": READ},
-                     "`setup`, which kept failing")
+        self.run_toy(1, {"setup": setup, "write": f"test -s token; {WRITE}", "read": READ},
+                     "`setup` passed before the first fault", "availability: valid", flags=["--no-control"])
 
     def test_a_setup_that_cannot_be_repeated_is_vacuous(self):
         self.run_toy(2, {"setup": "mkdir once", "write": WRITE, "read": READ}, "make it safe to repeat")

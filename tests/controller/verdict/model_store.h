@@ -1,9 +1,7 @@
 #pragma once
 // A model of a replicated store and its client program. It knows the truth: what the verdict must not be.
 
-#include "common/environment.h"
-#include "controller/run/run_loop.h"
-#include "tests/controller/verdict/model_data.h"
+#include "tests/controller/verdict/model_system.h"
 #include "tests/controller/verdict/scenario.h"
 
 #include <map>
@@ -21,30 +19,21 @@ enum class Truth : std::uint8_t {
   kBroken,    ///< must not be valid
 };
 
-struct ModelAnswer {
-  enum class Kind : std::uint8_t { kLine, kSilence, kClientDies };
-  Kind kind = Kind::kLine;
-  Value::Map line = {};
-};
-
-class ModelStore {
+class ModelStore final : public ModelSystem {
  public:
   /// The scenario must outlive this.
   explicit ModelStore(const Scenario& scenario);
 
-  [[nodiscard]] ModelAnswer answer(const ModelRequest& request, NodeId asked, Duration now);
-  void load_began() { load_began_ = true; }
-  void fault_asked(Duration now) { first_fault_ = first_fault_.value_or(now); }
-  void fault_missed() { ++injected_; }
-  /// The examiner's. `why` is the history's word.
-  void stop_for_restart(const FaultSpec& spec);
-  void restart(const FaultSpec& spec, const std::string& why, Duration now);
-  void inject(const FaultSpec& spec, Duration now);
-  /// Returns what the agents have counted.
-  [[nodiscard]] Value heal(const FaultSpec& spec, Duration now);
-  /// The exits and the changes of status since the last call.
-  [[nodiscard]] std::vector<RunInput> poll(Duration now);
-  [[nodiscard]] Checkup check_up(CheckupRequest request, Duration now) const;
+  [[nodiscard]] ModelAnswer answer(const ModelRequest& request, NodeId asked, Duration now) override;
+  void load_began() override { load_began_ = true; }
+  void fault_asked(Duration now) override { first_fault_ = first_fault_.value_or(now); }
+  void fault_missed() override { ++injected_; }
+  void stop_for_restart(const FaultSpec& spec) override;
+  void restart(const FaultSpec& spec, const std::string& why, Duration now) override;
+  void inject(const FaultSpec& spec, Duration now) override;
+  [[nodiscard]] Value heal(const FaultSpec& spec, Duration now) override;
+  [[nodiscard]] std::vector<RunInput> poll(Duration now) override;
+  [[nodiscard]] Checkup check_up(CheckupRequest request, Duration now) const override;
 
   [[nodiscard]] Truth truth() const;
 

@@ -1,7 +1,6 @@
 // The rules of the verdict against model stores. ORDEAL_SEEDS=A..B chooses the seeds. With one seed, as in
 // ORDEAL_SEEDS=7..7, the test prints its plan and its history.
 
-#include "os/process.h"
 #include "tests/controller/verdict/virtual_run.h"
 
 #include <fmt/format.h>
@@ -60,28 +59,8 @@ std::string outcome_words(const VirtualRun& run) {
                      to_text(verdict.verdict), is_vacuous ? verdict.vacuous.front().code : "");
 }
 
-void print_run(const Scenario& scenario, const VirtualRun& run) {
-  fmt::print("{}", print_plan(scenario.plan));
-  for (std::size_t i = 0; i < run.result.history.size(); ++i) {
-    const Op op = run.result.history.op(i);
-    fmt::print("{:.3f} {} {} {}\n", op.time.seconds(), node_name(op.node), to_text(op),
-               to_text(Value(op.extra)));
-  }
-  fmt::print("{}\n", describe_scenario(scenario));
-  for (const report::RoundResult& round : run.result.verdict.rounds)
-    fmt::print("round {} {}: {} {}\n", round.number, round.fault, round_outcome_name(round.outcome),
-               round.why);
-  for (const VacuousReason& reason : run.result.verdict.vacuous) fmt::print("vacuous: {}\n", reason.text);
-  for (const Unchecked& entry : run.result.verdict.unchecked) fmt::print("not checked: {}\n", entry.text);
-  for (const Finding& finding : run.result.verdict.findings)
-    fmt::print("{}: {}\n", finding.checker, finding.why);
-}
-
 TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
-  const std::string given = os::variable("ORDEAL_SEEDS");
-  const std::string seeds = given.empty() ? "1..2000" : given;
-  const std::uint64_t first = std::stoull(seeds);
-  const std::uint64_t last = std::stoull(seeds.substr(seeds.rfind('.') + 1));
+  const auto [first, last] = seeds_to_try();
   std::map<std::string, std::vector<std::uint64_t>> outcomes;
   std::uint64_t correct = 0;
   std::uint64_t valid = 0;
@@ -93,7 +72,10 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
     ASSERT_TRUE(allowed.ok()) << "seed " << seed << ": " << allowed.error().message;
     const VirtualRun run = run_virtually(scenario, seed);
     const report::VerdictRecord& verdict = run.result.verdict;
-    if (first == last) print_run(scenario, run);
+    if (first == last) {
+      print_run(scenario.plan, run.result);
+      fmt::print("{}\n", describe_scenario(scenario));
+    }
     EXPECT_FALSE(is_wrong(run.truth, verdict)) << fmt::format(
         "seed {}: {}; {}, {}; {}", seed, outcome_words(run), scenario.plan.workload.name,
         describe_scenario(scenario), verdict.findings.empty() ? "" : verdict.findings.front().why);

@@ -5,7 +5,13 @@
 #include "common/op_errors.h"
 #include "controller/campaign/finish.h"
 #include "controller/run/acknowledged_writes.h"
+#include "controller/run/command_terms.h"
 #include "controller/run/parts.h"
+#include "controller/systems/external/command_setup.h"
+#include "controller/verdict/control.h"
+#include "os/process.h"
+
+#include <fmt/format.h>
 
 #include <functional>
 #include <utility>
@@ -19,14 +25,16 @@ constexpr Duration kVirtualTimeMax = seconds(600);
 
 class VirtualDriver {
  public:
-  VirtualDriver(const Scenario& scenario, std::uint64_t seed)
+  VirtualDriver(const Scenario& scenario, std::uint64_t seed, ModelSystem& system)
       : scenario_(scenario),
         rng_(Rng(seed).split("driver")),
-        store_(scenario),
-        loop_(scenario.plan, seed, make_workload(scenario.plan).value(), make_program_client, MonotonicTime(),
-              ClientHosting::kInController) {}
+        store_(system),
+        loop_(scenario.plan, seed,
+              uses_commands(scenario.plan) ? env::make_command_workload(scenario.plan, "mk")
+                                           : make_workload(scenario.plan).value(),
+              make_program_client, MonotonicTime(), ClientHosting::kInController) {}
 
-  VirtualRun run() {
+  report::ReportInput run() {
     poll();
     step(Wake());
     while (!finished_) {
@@ -38,7 +46,7 @@ class VirtualDriver {
         events_.extract(events_.begin()).mapped()();
       }
     }
-    return {store_.truth(), judge()};
+    return evidence();
   }
 
  private:
@@ -116,22 +124,22 @@ class VirtualDriver {
     for (const RunInput& input : store_.poll(now_)) step(input);
   }
 
-  campaign::RunResult judge() {
+  report::ReportInput evidence() {
     const Plan& plan = scenario_.plan;
     auto checkers = make_checkers(loop_.workload(), plan);
     report::ReportInput input;
     input.info.nodes = plan.nodes;
+    if (uses_commands(plan)) input.info.node_names = plan.system.node_names;
     input.history = std::move(history_);
     for (const auto& checker : checkers) input.findings.push_back(checker->check(input.history, Budget()));
     input.summary = loop_.summary();
     input.real = {plan, !plan.system.independent_nodes, model_allows_loss(plan, loop_.workload())};
-    verdict::Decision decision = campaign::decide_run(&plan, input);
-    return campaign::finish_run(std::move(input), std::move(decision), {.plan = &plan}).value();
+    return input;
   }
 
   const Scenario& scenario_;
   Rng rng_;
-  ModelStore store_;
+  ModelSystem& store_;
   RunLoop loop_;
   Duration now_;
   Duration wake_;
@@ -144,8 +152,47 @@ class VirtualDriver {
 
 }  // namespace
 
+campaign::RunResult run_model(const Scenario& scenario, std::uint64_t seed, ModelSystem& system,
+                              ModelSystem* fresh) {
+  const Plan& plan = scenario.plan;
+  report::ReportInput input = VirtualDriver(scenario, seed, system).run();
+  verdict::Decision decision = campaign::decide_run(&plan, input);
+  if (std::optional<Plan> control = verdict::plan_control({plan, input.history, input.info}, decision)) {
+    Scenario without_faults = scenario;
+    without_faults.plan = *std::move(control);
+    Result<HistoryTable> played = Error{ErrorCode::kUnsupported, "there is no fresh copy"};
+    if (fresh != nullptr) played = VirtualDriver(without_faults, seed, *fresh).run().history;
+    ORDEAL_CHECK(input.history.add(verdict::control_line(plan, input.history, played)).ok());
+    decision = campaign::decide_run(&plan, input);
+  }
+  return campaign::finish_run(std::move(input), std::move(decision), {.plan = &plan}).value();
+}
+
 VirtualRun run_virtually(const Scenario& scenario, std::uint64_t seed) {
-  return VirtualDriver(scenario, seed).run();
+  ModelStore store(scenario);
+  campaign::RunResult result = run_model(scenario, seed, store, nullptr);
+  return {store.truth(), std::move(result)};
+}
+
+std::pair<std::uint64_t, std::uint64_t> seeds_to_try() {
+  const std::string given = os::variable("ORDEAL_SEEDS");
+  const std::string seeds = given.empty() ? "1..2000" : given;
+  return {std::stoull(seeds), std::stoull(seeds.substr(seeds.rfind('.') + 1))};
+}
+
+void print_run(const Plan& plan, const campaign::RunResult& run) {
+  fmt::print("{}", print_plan(plan));
+  for (std::size_t i = 0; i < run.history.size(); ++i) {
+    const Op op = run.history.op(i);
+    fmt::print("{:.3f} {} {} {}\n", op.time.seconds(), node_name(op.node), to_text(op),
+               to_text(Value(op.extra)));
+  }
+  for (const report::RoundResult& round : run.verdict.rounds)
+    fmt::print("round {} {}: {} {}\n", round.number, round.fault, round_outcome_name(round.outcome),
+               round.why);
+  for (const VacuousReason& reason : run.verdict.vacuous) fmt::print("vacuous: {}\n", reason.text);
+  for (const Unchecked& entry : run.verdict.unchecked) fmt::print("not checked: {}\n", entry.text);
+  for (const Finding& finding : run.verdict.findings) fmt::print("{}: {}\n", finding.checker, finding.why);
 }
 
 }  // namespace ordeal::testing

@@ -13,5 +13,12 @@ struct VirtualRun {
 };
 
 [[nodiscard]] VirtualRun run_virtually(const Scenario& scenario, std::uint64_t seed);
+/// `fresh` plays the control, if the run needs one. Null: none can be played.
+[[nodiscard]] campaign::RunResult run_model(const Scenario& scenario, std::uint64_t seed, ModelSystem& system,
+                                            ModelSystem* fresh);
+
+/// The first and the last, by ORDEAL_SEEDS.
+[[nodiscard]] std::pair<std::uint64_t, std::uint64_t> seeds_to_try();
+void print_run(const Plan& plan, const campaign::RunResult& run);
 
 }  // namespace ordeal::testing

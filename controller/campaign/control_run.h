@@ -1,0 +1,19 @@
+#pragma once
+// Plays the control of a run (controller/verdict/control.h). It is a whole run in a child process, so that it
+// gets a fresh copy in every environment. Its folder is `control` in that of the run.
+
+#include "controller/campaign/campaign.h"
+
+#include <filesystem>
+#include <functional>
+
+namespace ordeal::campaign {
+
+/// Returns the control's history. An error says why none was played, in words that can follow "because".
+/// `keep_alive` is called a few times a second. Requires: the run's nodes are down, and there is no other
+/// thread.
+[[nodiscard]] Result<HistoryTable> play_control(CampaignOptions options, Plan plan,
+                                                const std::filesystem::path& run, Observer& observer,
+                                                std::function<void()> keep_alive);
+
+}  // namespace ordeal::campaign

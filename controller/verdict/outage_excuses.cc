@@ -1,0 +1,114 @@
+// An outage accuses nobody if the system did not work in the baseline either, if the control had it too, or
+// if Ordeal itself was stalled and no restart has shown that the machine was good enough. A wrong answer or a
+// crash still does.
+
+#include "checkers/shown_at.h"
+#include "checkers/simple/outages.h"
+#include "checkers/simple/stall_times.h"
+#include "common/user_text.h"
+#include "controller/run/round_terms.h"
+#include "controller/timeline/events.h"
+#include "controller/verdict/control.h"
+#include "controller/verdict/rounds.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::verdict {
+
+namespace {
+
+void blame_once(std::string_view code, std::string text, Decision& decision) {
+  if (std::ranges::count(decision.vacuous, code, &VacuousReason::code) == 0)
+    decision.vacuous.emplace(decision.vacuous.begin(), code, std::move(text));
+}
+
+enum class OutageExcuse : std::uint8_t { kNone, kNoBaseline, kControl, kRepeated, kStall };
+
+/// Whether a line of this name is about the round at this time.
+bool round_has_line(const HistoryTable& history, std::string_view f, Duration time) {
+  return std::ranges::any_of(nemesis_lines(history, f), [&](std::size_t line) {
+    const Value span = history.op(line).value;
+    return detail_number(span, "from") <= time.ns() && time.ns() <= detail_number(span, "to");
+  });
+}
+
+OutageExcuse excuse_of_outage(const RoundFacts& facts, Duration from, std::size_t line) {
+  const HistoryTable& history = facts.history;
+  if (history.find_name(kNoBaseline)) return OutageExcuse::kNoBaseline;
+  if (control_explains(facts, from, line)) return OutageExcuse::kControl;
+  if (round_has_line(history, kCuredByRestart, from)) return OutageExcuse::kNone;
+  if (round_has_line(history, kRoundRepeated, from)) return OutageExcuse::kRepeated;
+  return StallTimes(history).disturb(from, from + facts.plan.expect_recovery) ? OutageExcuse::kStall
+                                                                              : OutageExcuse::kNone;
+}
+
+/// The headline tells the first outage of the finding's details.
+void drop_excused_details(const RoundFacts& facts, Finding& finding) {
+  Outages listed = read_outages(finding.details);
+  const auto is_excused = [&](const Outage& outage) {
+    return is_excused_outage(facts, outage.time.from,
+                             report::first_event_from(facts.history, outage.time.from));
+  };
+  if (std::erase_if(listed.outages, is_excused) == 0) return;
+  finding.details.as_map()->erase("outages");
+  note_outages(listed, *finding.details.as_map());
+}
+
+}  // namespace
+
+Duration outage_start(const RoundFacts& facts, const Witness& witness) {
+  // Those of `availability` stand at the start of their time, and the examiner's own verdicts at its end.
+  constexpr std::array kAtStart = {"recovery-too-long", "kind-not-recovered", "node-not-recovered",
+                                   "too-few-served"};
+  const bool looks_back = std::ranges::count(kAtStart, witness.anomaly) == 0;
+  return facts.history.time(shown_at(witness)) - (looks_back ? facts.plan.expect_recovery : Duration());
+}
+
+bool is_excused_outage(const RoundFacts& facts, Duration from, std::size_t line) {
+  return excuse_of_outage(facts, from, line) != OutageExcuse::kNone;
+}
+
+void blame_stall(const std::string& what, Decision& decision) {
+  blame_once(kStalled,
+             "Ordeal itself was stalled, which may be why " + what +
+                 ". Repeat the run on a machine that is less busy",
+             decision);
+}
+
+void excuse_outages(const RoundFacts& facts, Decision& decision) {
+  const HistoryTable& history = facts.history;
+  for (const std::size_t line : nemesis_lines(history, kNoBaseline)) {
+    const Op event = history.op(line);
+    blame_once(kNoBaseline,
+               fmt::format("before the first fault, the system served only {} of {} requests. Its usual "
+                           "answer was: {}. Fix that first. "
+                           "If it is only slow, lower the rate or raise client.operation_timeout",
+                           detail_number(event.value, "served"), detail_number(event.value, "requests"),
+                           terminal_text(event.error, 300)),
+               decision);
+  }
+  const auto is_excused = [&](const Witness& witness) {
+    if ((!is_outage(witness.anomaly) && witness.anomaly != "too-few-served") ||
+        shown_at(witness) >= history.size())
+      return false;
+    const Duration from = outage_start(facts, witness);
+    const OutageExcuse excuse = excuse_of_outage(facts, from, shown_at(witness));
+    if (excuse == OutageExcuse::kStall) blame_stall(witness.summary, decision);
+    if (excuse == OutageExcuse::kControl)
+      decision.doubts.push_back({from, "this also happens without faults"});
+    if (excuse == OutageExcuse::kRepeated)
+      decision.doubts.push_back(
+          {from, "the recovery was late on a busy machine, and in time when the round was played again"});
+    return excuse != OutageExcuse::kNone;
+  };
+  for (auto finding = decision.findings.begin(); finding != decision.findings.end();) {
+    const bool has_changed = std::erase_if(finding->witnesses, is_excused) > 0;
+    if (has_changed && !finding->witnesses.empty()) {
+      finding->why = finding->witnesses.front().why;
+      drop_excused_details(facts, *finding);
+    }
+    finding = has_changed && finding->witnesses.empty() ? decision.findings.erase(finding) : finding + 1;
+  }
+}
+
+}  // namespace ordeal::verdict

@@ -1,0 +1,28 @@
+#pragma once
+// Compares the refusals of two runs of the same system. Errors count as the same if they differ only in what
+// changes from request to request, such as an address, a mark or a duration.
+
+#include "checkers/history_table.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ordeal::verdict {
+
+struct Refusal {
+  std::string error;           ///< one example
+  std::int64_t percent = 100;  ///< of the requests
+};
+
+[[nodiscard]] bool is_same_error(std::string_view a, std::string_view b);
+
+/// Of the clients' requests that ended between these times, the most frequent first. Those that came in one
+/// short burst are left out.
+[[nodiscard]] std::vector<Refusal> refusals_between(const HistoryTable& history, Duration from, Duration to);
+
+/// Those of any command or health check that went on for a quarter of `limit`, each with its highest share.
+[[nodiscard]] std::vector<Refusal> lasting_refusals(const HistoryTable& history, Duration limit);
+
+}  // namespace ordeal::verdict

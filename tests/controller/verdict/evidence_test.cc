@@ -1,0 +1,151 @@
+// The rules about evidence, against model shops. They take every tenth seed of ORDEAL_SEEDS, because a shop's
+// run is longer than a store's, and may have a control.
+
+#include "controller/campaign/finish.h"
+#include "controller/run/command_terms.h"
+#include "controller/verdict/refusals.h"
+#include "tests/controller/verdict/model_shop.h"
+#include "tests/controller/verdict/virtual_run.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <string>
+
+namespace ordeal::testing {
+namespace {
+
+struct ShopTruth {
+  Trait trait;
+  const char* name;
+  const char* outcome;  ///< as `outcome_of_shop` begins
+  bool has_control = true;
+};
+
+constexpr std::array kShopTruths = {
+    ShopTruth{Trait::kPlain, "plain", "valid", false},
+    ShopTruth{Trait::kQuota, "quota", "vacuous without-faults"},
+    ShopTruth{Trait::kLoginQuota, "login quota", "vacuous without-faults"},
+    ShopTruth{Trait::kExpiringLogin, "expiring login", "vacuous without-faults"},
+    ShopTruth{Trait::kFirstPage, "first page", "vacuous without-faults"},
+    ShopTruth{Trait::kCappedTable, "capped table", "valid"},
+    ShopTruth{Trait::kErrorIn200, "error in a 200", "vacuous error-replies", false},
+    ShopTruth{Trait::kWarmsUp, "warms up", "valid", false},
+    ShopTruth{Trait::kBacksOff, "backs off", "valid", false},
+    ShopTruth{Trait::kLateOnce, "late once", "valid", false},
+    ShopTruth{Trait::kAlwaysLate, "always late", "vacuous stalled", false},
+    ShopTruth{Trait::kInMemory, "in memory", "valid", false},
+    ShopTruth{Trait::kLosesJobs, "loses jobs", "invalid half-done"},
+    ShopTruth{Trait::kLosesWithWarning, "loses with a warning", "invalid half-done"},
+    ShopTruth{Trait::kLosesBeforePage, "loses before its page", "invalid half-done"},
+    ShopTruth{Trait::kAlwaysLoses, "always loses", "invalid half-done"},
+    ShopTruth{Trait::kReusesNumbers, "reuses numbers", "invalid half-done"},
+    ShopTruth{Trait::kReplaysAll, "replays all", "invalid duplicated"},
+    ShopTruth{Trait::kReadsStayDown, "reads stay down", "invalid read-not-recovered"},
+    ShopTruth{Trait::kLoginsStayDown, "logins stay down", "invalid setup-not-recovered"},
+    ShopTruth{Trait::kWorkerStops, "worker stops", "invalid work-not-recovered"},
+    ShopTruth{Trait::kStaysDown, "stays down", "invalid recovery-too-long"},
+    ShopTruth{Trait::kGivesUp, "gives up", "invalid work-not-recovered"},
+    ShopTruth{Trait::kHangsIfIdle, "hangs if idle", "invalid work-not-recovered"},
+    ShopTruth{Trait::kLeaksPool, "leaks its pool", "invalid recovery-too-long"},
+    ShopTruth{Trait::kOnlyLogsFullDisk, "only logs a full disk", "invalid half-done"}};
+
+campaign::RunResult run_shop(const ShopScenario& scenario, std::uint64_t seed, bool plays_control = true) {
+  ModelShop shop(scenario);
+  ModelShop fresh(scenario);
+  return run_model(scenario, seed, shop, plays_control ? &fresh : nullptr);
+}
+
+std::string outcome_of_shop(const report::VerdictRecord& record) {
+  if (record.verdict == report::RunVerdict::kVacuous) return "vacuous " + record.vacuous.front().code;
+  if (record.verdict != report::RunVerdict::kInvalid) return std::string(to_text(record.verdict));
+  return fmt::format("invalid {}", anomaly_of(record.findings.front()));
+}
+
+/// As `ordeal check` does.
+verdict::Decision decide_again(const Plan& plan, const campaign::RunResult& run) {
+  verdict::Evidence evidence;
+  evidence.info = run.info;
+  evidence.stored = {.record = run.verdict};
+  return verdict::decide(&plan, run.history, evidence);
+}
+
+void expect_only_the_database_blamed(const report::VerdictRecord& record) {
+  for (const report::RoundResult& round : record.rounds) {
+    const bool has_failed = round.outcome == report::RoundOutcome::kFailed;
+    const bool is_invalid = record.verdict == report::RunVerdict::kInvalid;
+    EXPECT_TRUE(!has_failed || (is_invalid && round.fault.ends_with("db-1")))
+        << round.fault << ": " << round.why;
+  }
+}
+
+TEST(Evidence, GivesEachShopItsVerdictAndPlaysAControlOnlyAfterASymptom) {
+  const auto [first, last] = seeds_to_try();
+  for (std::uint64_t seed = first; seed <= last; seed += 10) {
+    const ShopTruth& truth = kShopTruths.at(seed / 10 % kShopTruths.size());
+    SCOPED_TRACE(fmt::format("seed {}, {}", seed, truth.name));
+    const ShopScenario scenario = draw_shop(truth.trait, seed);
+    const campaign::RunResult run = run_shop(scenario, seed);
+    if (first == last) print_run(scenario.plan, run);
+    EXPECT_EQ(outcome_of_shop(run.verdict), truth.outcome);
+    EXPECT_EQ(run.history.find_name(kControlResult).has_value(), truth.has_control);
+    EXPECT_EQ(decide_again(scenario.plan, run).verdict, run.verdict.verdict);
+    // These two go on losing in later rounds.
+    if (truth.trait != Trait::kAlwaysLoses && truth.trait != Trait::kReusesNumbers)
+      expect_only_the_database_blamed(run.verdict);
+  }
+}
+
+TEST(Evidence, WithoutAControlTheGuessesDecideAndTheRunSaysSo) {
+  for (const auto& [trait, expected] : {std::pair(Trait::kCappedTable, report::RunVerdict::kValid),
+                                        std::pair(Trait::kQuota, report::RunVerdict::kInvalid)}) {
+    const report::VerdictRecord record = run_shop(draw_shop(trait, 1), 1, /*plays_control=*/false).verdict;
+    EXPECT_EQ(record.verdict, expected);
+    EXPECT_EQ(std::ranges::count(record.unchecked, "control", &Unchecked::code), 1);
+  }
+}
+
+TEST(Evidence, ALongOutageComesLastAndHasItsOwnName) {
+  const report::VerdictRecord record = run_shop(draw_shop(Trait::kGivesUp, 1), 1).verdict;
+  EXPECT_EQ(record.rounds.back().name, "long kill db");
+  EXPECT_TRUE(record.rounds.back().never_recovered);
+  EXPECT_EQ(std::ranges::count(record.unchecked, "longer-faults", &Unchecked::code), 1);
+}
+
+TEST(Evidence, DataThatWasNotReadIsNotOk) {
+  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+    ShopScenario scenario = draw_shop(Trait::kFirstPage, seed);
+    scenario.capacity = 20;
+    for (const report::RoundResult& round : run_shop(scenario, seed).verdict.rounds)
+      EXPECT_FALSE(round.data_checked) << seed;
+  }
+}
+
+TEST(Evidence, TheTableShowsWhatSteadyUsersWouldHaveMet) {
+  const auto [first, last] = seeds_to_try();
+  for (std::uint64_t seed = first; seed <= last; seed += 51) {
+    const ShopScenario scenario = draw_shop(seed % 2 == 0 ? Trait::kPlain : Trait::kWarmsUp, seed);
+    for (const report::RoundResult& round : run_shop(scenario, seed).verdict.rounds) {
+      SCOPED_TRACE(fmt::format("seed {}, {}", seed, round.fault));
+      const bool is_database = round.fault.ends_with("db-1");
+      const double share = is_database ? 0 : round.fault.ends_with("worker-1") ? 1 : 0.5;
+      Duration recovery = round.fault.starts_with("kill") ? scenario.restart_delay : Duration();
+      if (is_database && scenario.trait == Trait::kWarmsUp) recovery += scenario.period;
+      EXPECT_NEAR(round.served_share.value_or(-1), share, 0.1);
+      EXPECT_NEAR(round.recovered_in.value_or(seconds(-9)).seconds(), recovery.seconds(), 1);
+    }
+  }
+}
+
+TEST(Evidence, ErrorsDifferByTheirStatusButNotByTheirAddressOrDuration) {
+  EXPECT_TRUE(verdict::is_same_error("no reply from 10.0.0.1 port 80 after 404 ms",
+                                     "no reply from 10.0.0.2 port 80 after 7 ms"));
+  EXPECT_FALSE(verdict::is_same_error("the URL returned error: 429", "the URL returned error: 500"));
+  EXPECT_FALSE(verdict::is_same_error("exited with code 7", "exited with code 22"));
+}
+
+}  // namespace
+}  // namespace ordeal::testing

@@ -1,0 +1,113 @@
+#pragma once
+// A model of an application with `commands`. Two web servers store orders in a database, and a worker makes
+// an invoice for each. `read` lists the invoices. A shop has one trait, and most act when the database
+// returns.
+
+#include "tests/controller/verdict/model_system.h"
+#include "tests/controller/verdict/scenario.h"
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace ordeal::testing {
+
+enum class Trait : std::uint8_t {
+  // Of correct shops.
+  kPlain,
+  kQuota,          ///< on writes
+  kLoginQuota,     ///< on calls of `setup`
+  kExpiringLogin,  ///< some time after the latest `setup`
+  kFirstPage,
+  kCappedTable,
+  kErrorIn200,  ///< one of those writes arrives nevertheless
+  kWarmsUp,     ///< it refuses every second write for a while
+  kBacksOff,    ///< the worker doubles its pause, up to a minute
+  kLateOnce,    ///< on a busy machine
+  kAlwaysLate,  ///< the same
+  kInMemory,    ///< it promises no durability
+  // Of broken ones.
+  kLosesJobs,
+  kLosesWithWarning,  ///< and all its replies state an error
+  kLosesBeforePage,   ///< and has a first page too
+  kAlwaysLoses,       ///< every ninth job, also without faults
+  kReusesNumbers,     ///< so that new invoices replace the oldest
+  kReplaysAll,
+  kReadsStayDown,
+  kLoginsStayDown,
+  kWorkerStops,
+  kStaysDown,    ///< with an error that it also gives now and then without faults
+  kGivesUp,      ///< the worker, after 10 s without a database
+  kHangsIfIdle,  ///< the worker, if it had no job when the database went
+  kLeaksPool,    ///< on a busy machine, until it is restarted
+  kOnlyLogsFullDisk,
+};
+
+struct ShopScenario : Scenario {
+  Trait trait = Trait::kPlain;
+  std::int64_t capacity = 0;  ///< of a quota, a page or a capped table
+  Duration period;            ///< of a login or a warm-up
+};
+
+[[nodiscard]] ShopScenario draw_shop(Trait trait, std::uint64_t seed);
+
+class ModelShop final : public ModelSystem {
+ public:
+  static constexpr NodeId kDatabase{3};
+  static constexpr NodeId kWorker{4};
+
+  /// The scenario must outlive this.
+  explicit ModelShop(const ShopScenario& scenario) : scenario_(scenario) {}
+
+  ModelAnswer answer(const ModelRequest& request, NodeId asked, Duration now) override;
+  void stop_for_restart(const FaultSpec& spec) override;
+  void restart(const FaultSpec& spec, const std::string& why, Duration now) override;
+  void inject(const FaultSpec& spec, Duration now) override;
+  Value heal(const FaultSpec& spec, Duration now) override;
+  std::vector<RunInput> poll(Duration now) override;
+  [[nodiscard]] Checkup check_up(CheckupRequest request, Duration now) const override;
+
+ private:
+  /// The numbers of the writes. 0 stands for a mark that nobody counts.
+  using Table = std::deque<std::int64_t>;
+
+  [[nodiscard]] bool has(Trait trait) const { return scenario_.trait == trait; }
+  [[nodiscard]] bool suffers(Trait trait) const { return has(trait) && is_shaken_; }
+  [[nodiscard]] bool runs(NodeId node, Duration now) {
+    return now >= down_until_[node] && !paused_.contains(node);
+  }
+  [[nodiscard]] ModelAnswer log_in(Duration now);
+  [[nodiscard]] ModelAnswer write(std::int64_t number, Duration now);
+  [[nodiscard]] ModelAnswer count(std::int64_t last) const;
+  void database_returned(Duration now);
+  void work(Duration now);
+
+  const ShopScenario& scenario_;
+  std::map<NodeId, Duration> down_until_;
+  std::set<NodeId> paused_;
+  Table orders_;
+  Table jobs_;
+  Table invoices_;
+  Table unsaved_;
+  std::size_t next_invoice_ = 0;
+  bool is_full_ = false;
+  bool is_shaken_ = false;  ///< the database was away, and the examiner has not restarted the shop since
+  int returns_ = 0;         ///< of the database
+  std::int64_t writes_ = 0;
+  std::int64_t error_replies_ = 0;
+  std::int64_t logins_ = 0;
+  Duration logged_in_;
+  Duration polled_;
+  // The worker.
+  bool has_stopped_ = false;
+  int jobs_to_lose_ = 0;
+  Duration last_job_;
+  Duration connected_;
+  Duration pause_;
+  Duration next_try_;
+};
+
+}  // namespace ordeal::testing
