@@ -98,6 +98,8 @@ void print_backend(const compare::MeasuredRun& run) {
   }
   if (run.by_promise != run.stored.verdict)
     print_remark("This backend never guaranteed otherwise, so that does not count against it.");
+  if (run.by_promise != run.stored.verdict && run.by_promise == report::RunVerdict::kUnknown)
+    print_remark("unknown: the run lacks a fault, a heal or a check that its other guarantees need");
   print_line(fmt::format("  report: {}", (run.folder / report::file_names::kReport).string()));
 }
 

@@ -20,12 +20,12 @@ struct Share {
 
 /// All rounds of a run that have one name.
 struct NamedRounds {
-  report::RoundResult
-      total;  ///< the sum of their requests and anomalies, and their worst recovery and outcome
+  /// Their mean share, all their requests and anomalies, and their worst recovery and outcome.
+  report::RoundResult total;
   std::uint32_t count = 0;
   std::string fault = {};  ///< the name without its target. Empty if faults overlap
   Share minority = {};     ///< the writes or lock acquisitions of clients that reached only a minority
-  report::LatencyFigures latency = {};  ///< from the injection until the heal
+  report::LatencyFigures latency = {};  ///< of the requests that began during the fault
 };
 
 struct Property {

@@ -25,7 +25,7 @@ ShareSample counted_sample(Share counts) {
 }
 
 ShareSample served_sample(const report::RoundResult& total) {
-  return counted_sample({total.served, total.requests});
+  return {report::share_of_round(total), {total.served, total.requests}};
 }
 
 Entry share_entry(const std::string& text, const ShareSample& sample) {

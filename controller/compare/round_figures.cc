@@ -1,6 +1,7 @@
 #include "controller/compare/round_figures.h"
 
 #include "controller/report/node_names.h"
+#include "controller/report/round_table.h"
 #include "controller/report/sides.h"
 #include "controller/verdict/rounds.h"
 
@@ -28,10 +29,22 @@ std::vector<RoundResult> rounds_of_run(const verdict::RoundFacts& facts,
     // The run knew more than its folder holds, such as its own stalls.
     round.outcome = judged->outcome;
     round.anomalies = judged->anomalies;
-    round.data_checked = judged->data_checked;
     round.never_recovered = judged->never_recovered;
   }
   return rounds;
+}
+
+/// Each round weighs the same. Weighing by requests would hide a round in which the clients hung.
+std::optional<double> mean_share(const std::vector<RoundResult>& rounds, const std::string& name) {
+  double sum = 0;
+  double count = 0;
+  for (const RoundResult& round : rounds) {
+    const std::optional<double> share = report::share_of_round(round);
+    if (round.name != name || !share) continue;
+    sum += *share;
+    ++count;
+  }
+  return count > 0 ? std::optional(sum / count) : std::nullopt;
 }
 
 void add_to_total(const RoundResult& round, RoundResult& total) {
@@ -42,7 +55,6 @@ void add_to_total(const RoundResult& round, RoundResult& total) {
                            ? std::max(total.recovered_in, round.recovered_in)
                            : std::nullopt;
   total.never_recovered = total.never_recovered || round.never_recovered;
-  total.data_checked = total.data_checked && round.data_checked;
   total.anomalies.insert(total.anomalies.end(), round.anomalies.begin(), round.anomalies.end());
 }
 
@@ -132,7 +144,10 @@ void measure_rounds(const Plan& plan, const HistoryTable& history, MeasuredRun& 
     add_named_round(facts, splits, round, run.named);
     append_operations(history, digest, active_time(facts, round), during[round.name]);
   }
-  for (NamedRounds& named : run.named) named.latency = report::latency_figures(during[named.total.name]);
+  for (NamedRounds& named : run.named) {
+    named.total.served_share = mean_share(run.rounds, named.total.name);
+    named.latency = report::latency_figures(during[named.total.name]);
+  }
   std::vector<report::DigestOperation> before;
   append_operations(history, digest, {Duration(), run.rounds.empty() ? digest.end : run.rounds.front().began},
                     before);
