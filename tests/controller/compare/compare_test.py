@@ -113,9 +113,10 @@ class StoredRuns(Case):
         failed = [each for each in self.comparison("compare", *runs)["tables"]["result"]
                   if each["cells"][0]["outcome"] == "failed"]
         [checked] = json.loads(self.ordeal("check", runs[0], "--json", code=1).stdout)["results"]
+        rounds = checked["details"]["rounds"]
         self.assertTrue(failed)
         self.assertEqual([each["name"] for each in failed],
-                         [each["name"] for each in checked["details"]["rounds"] if each["outcome"] == "failed"])
+                         [each["name"] for each in rounds if each["outcome"] == "failed"])
 
     def test_the_page_links_to_the_reports_and_names_stay_text(self) -> None:
         run = self.simulate("plain", ISOLATE)

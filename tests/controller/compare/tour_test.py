@@ -80,7 +80,7 @@ class MissingFaults(Tour):
     def test_a_fault_that_cannot_be_injected_is_shown_as_not_available(self) -> None:
         programs = self.folder / "bin"
         programs.mkdir()
-        for name in "ordeal", "ordeal-node", "ordeal-agent", "ordeal-supervisor":  # without the clock's library
+        for name in "ordeal", "ordeal-node", "ordeal-agent", "ordeal-supervisor":  # without the shim
             shutil.copy(ORDEAL.with_name(name), programs)
         (self.folder / "share").symlink_to(ORDEAL.parents[1] / "share")
         self.program = [programs / "ordeal"]
