@@ -83,6 +83,11 @@ class Layout(Case):
                 self.assertIn(len(HELPS[f"ordeal {name}"].examples), (2, 3), name)
 
 
+def allows_namespaces() -> bool:
+    user = ["--map-root-user"] if os.geteuid() else []
+    return subprocess.run(["unshare", *user, "-npf", "--mount-proc", "true"]).returncode == 0
+
+
 def examples(command):
     return [shlex.split(line)[1:] for line, _ in HELPS[command].examples]
 
@@ -103,6 +108,8 @@ class Examples(Case):
         if words[0] in only_parsed or "--plant" in words or words == ["tour"]:
             error = self.ordeal(*words, "--not-a-flag", codes=[REFUSED]).stderr
             self.assertIn("The following argument was not expected: --not-a-flag\n", error)
+        elif words[0] == "experiment" and "--env" not in words and not allows_namespaces():
+            self.skipTest("this machine allows no namespaces")
         elif words[:2] == ["claims", "run"]:
             self.ordeal(*words, *([] if "--env" in words else ["--env", "sim"]), "--dry-run")
         else:
