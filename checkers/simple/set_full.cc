@@ -49,6 +49,8 @@ class SetFullRun {
   void judge(const std::vector<OperationRow>& operations, const std::vector<FinalRead>& finals,
              bool finals_failed) && {
     for (const OperationRow& operation : operations) take(operation);
+    // Only now, because the addition may begin after the read does.
+    for (const auto& [reader, number] : duplicates_) accuse_duplicate(reader, number);
     if (problem_) return builder_.give_up(*problem_);
     const auto is_final = [&](const OperationRow& each) { return is_marked_final(history_, each.invoke); };
     lacks_final_read_ = (finals_failed || std::ranges::any_of(operations, is_final)) &&
@@ -116,10 +118,7 @@ class SetFullRun {
     }
     std::sort(read.elements.begin(), read.elements.end());
     const auto twice = std::adjacent_find(read.elements.begin(), read.elements.end());
-    if (twice != read.elements.end()) {
-      accuse_one(builder_, "duplicated", operation,
-                 fmt::format("{} read {} more than once", who_and_when(history_, operation), text(*twice)));
-    }
+    if (twice != read.elements.end()) duplicates_.emplace_back(operation, *twice);
     read.elements.erase(std::unique(read.elements.begin(), read.elements.end()), read.elements.end());
     reads_.push_back(std::move(read));
   }
@@ -222,6 +221,18 @@ class SetFullRun {
     return static_cast<std::uint32_t>(first - reads_.begin());
   }
 
+  void accuse_duplicate(const OperationRow& reader, std::uint32_t number) {
+    const Element& element = elements_[number];
+    const std::string why =
+        fmt::format("{} read {} more than once", who_and_when(history_, reader), text(number));
+    std::vector<WitnessStep> steps = {step_of(reader, why)};
+    if (const std::optional<OperationRow>& add = element.add ? element.add : element.failed) {
+      steps.push_back(step_by(history_, *add, element.add ? "added it" : "failed to add it"));
+      steps.back().bystander = true;
+    }
+    accuse(builder_, "duplicated", std::move(steps), why);
+  }
+
   void accuse_unexpected(std::uint32_t number) {
     const Element& element = elements_[number];
     const OperationRow& reader = reads_[element.first_present].operation;
@@ -266,6 +277,7 @@ class SetFullRun {
   SetLosses& losses_;
   Interner values_;  ///< of elements
   std::vector<Element> elements_;
+  std::vector<std::pair<OperationRow, std::uint32_t>> duplicates_;  ///< a read, and what it had twice
   std::vector<Read> reads_;
   std::vector<std::uint32_t> stale_elements_;  ///< missing from a read, and there again later
   bool lacks_final_read_ = false;              ///< one was due, and none was answered

@@ -329,6 +329,16 @@ TEST(SetFull, NamesTheUnexpectedAndTheDuplicated) {
   EXPECT_EQ(figure(finding, "duplicated"), 1);
 }
 
+TEST(SetFull, TheWitnessOfADuplicateHasItsAddition) {
+  HistoryBuilder history;
+  does(history, 0, "add", 7, 7);
+  does(history, 1, "read", {}, list({7, 7}));
+  const std::vector<WitnessStep> steps = check_set(history).witnesses.at(0).stuck;
+  ASSERT_EQ(steps.size(), 2U);
+  EXPECT_EQ(steps[1].invoke, 0U);
+  EXPECT_TRUE(steps[1].bystander);
+}
+
 TEST(SetFull, WithoutAReadAfterwardsNothingIsKnown) {
   HistoryBuilder history;
   does(history, 1, "read", {}, list({}));
