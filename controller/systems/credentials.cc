@@ -24,8 +24,8 @@ std::string_view value_after(std::string_view name, std::string_view rest) {
   const std::string lower = ascii_lower(name);
   // A flag, or SQL's PASSWORD 'text'.
   const bool needs_sign = !name.starts_with('-') && !(lower == "password" && rest.starts_with(" '")) &&
-                          lower != "bearer" && name != "AUTH";
-  const std::string_view sign = after_any(after_any(rest, "\\\"'"), " \t");
+                          lower != "bearer" && name != "AUTH" && lower != "requirepass";
+  const std::string_view sign = after_any(after_any(rest, "\\\"']"), " \t");
   const bool has_sign = sign.find_first_of(":=") == 0;
   if (!has_sign && (needs_sign || !rest.starts_with(' '))) return {};
   rest = after_any(has_sign ? sign.substr(1) : rest, " \t\\");
@@ -34,6 +34,8 @@ std::string_view value_after(std::string_view name, std::string_view rest) {
         rest.substr(1, rest.find_first_of(std::string{rest.front(), '\n'}, 1) - 1);
     return quoted.substr(0, quoted.find_last_not_of('\\') + 1);
   }
+  // A list or a map, as in `secrets: [password]`.
+  if (rest.find_first_of("[{") == 0) return {};
   // The value of these headers has several words.
   const bool is_header = lower.ends_with("authorization") || lower.ends_with("cookie");
   return rest.substr(0, rest.find_first_of(is_header ? "\"'\\\r\n" : " \t\"'\\\r\n,;&}]"));
@@ -44,7 +46,7 @@ std::string_view value_after(std::string_view name, std::string_view rest) {
 bool names_credential(std::string_view name) {
   static constexpr auto kParts = std::to_array<std::string_view>(
       {"passw", "passphrase", "secret", "token", "credential", "authorization", "bearer", "cookie", "session",
-       "signature", "apikey", "accesskey", "privatekey"});
+       "signature", "apikey", "accesskey", "privatekey", "requirepass", "jwt"});
   static constexpr auto kEndings =
       std::to_array<std::string_view>({"_key", "_pass", "_pwd", "_auth", "_salt", "_sig"});
   const std::string lower = replace_all(ascii_lower(name), "-", "_");
@@ -68,7 +70,10 @@ std::vector<NamedValue> find_named_values(std::string_view text) {
     const std::string_view value =
         is_url ? text.substr(3, text.find_first_of("/ \t\n\"'", 3) - 3) : value_after(name, text);
     const std::string_view login = is_url ? value.substr(0, value.rfind('@') + 1) : value;
-    if (is_url || name == "-u" || name == "--user") {
+    const bool is_user_flag = name == "--user" || (name.rfind('-') == 0 && name.ends_with('u'));
+    if (is_url && name.starts_with("http") && !login.empty() && login.find(':') == std::string_view::npos) {
+      found.push_back({"token", login.substr(0, login.size() - 1)});
+    } else if (is_url || is_user_flag) {
       if (const std::size_t colon = login.find(':'); colon != std::string_view::npos)
         found.push_back({"password", login.substr(colon + 1, login.size() - colon - (is_url ? 2 : 1))});
     } else if (!value.empty()) {
