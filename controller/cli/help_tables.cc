@@ -77,6 +77,7 @@ ExampleTable examples_of_the_rest() {
         {"ordeal shrink store/latest --runs 20 --for 2h", "Measure its failure rate more exactly."}}},
       {"export",
        {{"ordeal export store/latest", "Write a report of the latest run."},
+        {"ordeal export store/latest --verify", "Also try the report's script."},
         {"ordeal export store/latest --with application", "Also include the compose file or the chart."}}},
       {"maelstrom", maelstrom},
       {"maelstrom test", maelstrom},

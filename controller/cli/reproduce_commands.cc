@@ -138,26 +138,29 @@ int shrink_command(ShrinkFlags flags) {
 }
 
 int export_command(const std::string& path, std::string output, const std::vector<std::string>& kinds,
-                   const std::string& system) {
-  using reproduce::Private;
-  std::set<Private> with;
-  for (const Private kind : {Private::kEnv, Private::kApplication, Private::kData}) {
-    if (std::ranges::count(kinds, reproduce::to_text(kind)) > 0) with.insert(kind);
+                   const std::string& system, bool verify) {
+  reproduce::ExportOptions options{{}, verify, print_line};
+  for (std::size_t i = 0; i < reproduce::kPrivateNames.size(); ++i) {
+    if (std::ranges::count(kinds, reproduce::kPrivateNames.at(i)) > 0)
+      options.with.insert(static_cast<reproduce::Private>(i));
   }
+  if (verify) campaign::end_at_next_chance();
   Result<reproduce::FailedRun> run = reproduce::read_failed_run(path);
   if (run.ok() && !system.empty()) run->info.system_folder = fs::absolute(system).lexically_normal();
   if (run.ok() && output.empty()) output = report::directory_name(run->info.protocol) + "-bug";
   const Result<reproduce::Contents> contents =
-      run.ok() ? reproduce::export_run(*std::move(run), output, with) : run.error();
+      run.ok() ? reproduce::export_run(*std::move(run), output, options) : run.error();
   if (!contents.ok()) return exit_with("export", contents.error(), Stage::kNoRun);
   for (const std::string& file : contents->included) print_line("included: " + file);
+  for (const std::string& what : contents->left_out) print_line("left out: " + what);
   for (const std::string& what : contents->missing) print_line("the receiver must supply: " + what);
   for (const std::string& note : contents->notes) print_line("note: " + note);
+  if (verify) print_line("result: " + contents->verification.text);
   print_line("text: " + (fs::path(output) / reproduce::kIssueFile).string());
   fmt::print(
       "{}",
       next_line("nothing was sent. Read the folder before you send it, because masks can miss a secret"));
-  return kExitValid;
+  return !verify || contents->verification.is_shown ? kExitValid : kExitUnknown;
 }
 
 }  // namespace
@@ -195,22 +198,27 @@ void add_export_command(CLI::App& app, std::function<int()>& chosen) {
   CLI::App& command =
       *app.add_subcommand("export", "Write a bug report for an invalid run into a folder. Nothing is sent.");
   const auto flags =
-      std::make_shared<std::tuple<std::string, std::string, std::vector<std::string>, std::string>>();
-  auto& [run, output, with, system] = *flags;
+      std::make_shared<std::tuple<std::string, std::string, std::vector<std::string>, std::string, bool>>();
+  auto& [run, output, with, system, verify] = *flags;
   command.add_option("RUN", run, "Export the invalid run in this folder, such as store/latest.")
       ->required()
       ->check(not_empty());
   add_text(command, "-o,--output", "FOLDER", output,
            "Write to this folder, which must be new or empty. Default: SYSTEM-bug.");
   add_value(command, "--with", "KIND", with,
-            "Also include these private files: env, application or data. May be repeated.")
-      ->check(one_of({"env", "application", "data"}))
+            "Also include this private kind: env, application, data, commands, files, logs, replies or rows. "
+            "May be repeated.")
+      ->check(one_of({reproduce::kPrivateNames.begin(), reproduce::kPrivateNames.end()}))
       ->allow_extra_args(false);
   add_value(command, "--system", "SYSTEM", system,
             "Look for the system's private files in this folder. Default: the one that the run used.")
       ->transform(found_by(campaign::find_system));
+  command.add_flag("--verify", verify,
+                   "Run the report's script with and without its faults, and put the result at the top of "
+                   "the text. This runs the programs in the run's folder.");
   command.footer(
-      "Exit codes: 0 exported, 254 bad arguments or input, 255 internal error.\nSee "
+      "Exit codes: 0 exported, 2 exported but --verify did not confirm the bug,\n254 bad arguments or input, "
+      "255 internal error. See "
       "docs/guides/report-a-bug.md.");
   command.callback([flags, &chosen] { chosen = [flags] { return std::apply(export_command, *flags); }; });
 }

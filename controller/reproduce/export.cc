@@ -1,11 +1,17 @@
 #include "controller/reproduce/export.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
+#include "common/user_text.h"
 #include "controller/campaign/check_report.h"
 #include "controller/campaign/plan_file.h"
 #include "controller/campaign/request_log.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/plan/system_kind.h"
+#include "controller/plan/yaml_tree.h"
+#include "controller/reproduce/public_run.h"
+#include "controller/reproduce/public_system.h"
 #include "controller/reproduce/redactor.h"
 #include "controller/store/run_json.h"
 #include "controller/store/store.h"
@@ -17,11 +23,9 @@
 #include "os/process.h"
 
 #include <fmt/format.h>
-#include <fnmatch.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 
 namespace ordeal::reproduce {
 namespace {
@@ -33,6 +37,10 @@ constexpr std::size_t kFaultsToldMax = 8;
 constexpr std::size_t kRepeatsToldMax = 4;
 constexpr std::size_t kLogLinesMax = 25;
 constexpr std::uint64_t kSmallFileBytes = std::uint64_t{1} << 20U;
+/// A file is masked in memory.
+constexpr std::uint64_t kFileMibMax = 128;
+constexpr std::uint64_t kRequestsMibMax = 8;
+constexpr std::size_t kOtherFilesNamedMax = 20;
 /// In the exported system's folder: the place of the files that were outside it.
 constexpr const char* kApplicationFolder = "application";
 
@@ -45,29 +53,12 @@ fs::path normal(const fs::path& path) {
   return (path / "").lexically_normal().parent_path();
 }
 
-/// Empty if the file is large or unreadable.
-std::string text_of(const fs::path& file) {
-  const Result<std::string> text = os::read_file(file, kSmallFileBytes);
-  return text.ok() ? *text : "";
-}
-
-std::optional<Private> kind_of(const fs::path& file) {
-  const auto is_named = [&](std::initializer_list<const char*> patterns) {
-    return std::ranges::any_of(patterns, [&](const char* each) {
-      return ::fnmatch(each, file.filename().c_str(), FNM_CASEFOLD) == 0;
-    });
-  };
-  if (is_named({"system.y*ml"})) return std::nullopt;
-  if (is_named({"*compose*.y*ml", "*values*.y*ml"})) return Private::kApplication;
-  if (is_named({"*.db", "*.db3", "*.db-*", "*.sqlite*", "*.rdb", "*.aof", "*.dump"})) return Private::kData;
-  const std::string text = text_of(file);
-  const bool has_login = text.starts_with("# Netscape HTTP Cookie File") ||
-                         text.find("PRIVATE KEY-----") != std::string::npos ||
-                         text.find("PRIVATE KEY BLOCK-----") != std::string::npos;
-  return has_login ||
-                 is_named({".env", ".env.*", "*.env", ".envrc", ".netrc", ".pgpass", ".npmrc", ".pypirc"})
-             ? std::optional(Private::kEnv)
-             : std::nullopt;
+Status check_size(const fs::path& file, std::uint64_t mib_max) {
+  std::error_code error;  // Ignored: whoever reads the file says so.
+  if (fs::file_size(file, error) <= mib_max << 20U || error) return {};
+  return invalid_argument(
+      fmt::format("{} is larger than {} MiB. Move it away, and send it separately if it is needed",
+                  file.string(), mib_max));
 }
 
 /// Only where the path is a whole value of the YAML.
@@ -82,30 +73,42 @@ std::string with_path(std::string yaml, const std::string& old, const std::strin
 
 class Exporter {
  public:
-  Exporter(FailedRun run, fs::path draft, const std::set<Private>& with)
+  Exporter(FailedRun run, fs::path draft, const ExportOptions& options)
       : run_(std::move(run)),
         draft_(std::move(draft)),
-        with_(with),
+        options_(options),
+        with_(options.with),
         origin_(run_.info.system_folder.empty() ? run_.directory / run_.plan.system.folder
                                                 : normal(run_.info.system_folder)) {}
 
   Result<Contents> write() && {
     const std::optional<ShrinkResult> shrunk = take_shrunk();
+    if (Status allowed = options_.verify ? check_verifiable(run_) : Status(); !allowed.ok())
+      return allowed.error();
+    if (Status small = check_size(run_.directory / campaign::kRequestsFile, kRequestsMibMax); !small.ok())
+      return small.error();
+    calls_ = campaign::read_requests(run_.directory);
     if (Status read = system_kind(run_.plan).has_folder ? read_system() : Status(); !read.ok())
       return read.error();
+    is_included_ = is_included();
+    if (is_included_)
+      with_.insert({Private::kCommands, Private::kFiles, Private::kLogs, Private::kReplies, Private::kRows});
+    if (system_ && !is_included_) classify_files();
     if (with_.contains(Private::kData))
       add_folder(run_.directory / report::file_names::kSavedData, report::file_names::kSavedData,
                  Private::kData);
     Redactor redactor = learn();
     contents_.included = {kIssueFile, report::file_names::kReport, report::file_names::kPlanGiven};
     Status status = write_files(redactor);
+    if (status.ok() && !is_included_) status = keep_public(run_, with_);
     if (status.ok()) status = clean_run(redactor);
-    if (status.ok()) status = write_plan_and_report();
-    if (system_ && campaign::read_requests(run_.directory).empty())
+    if (status.ok()) status = write_plan_and_report(redactor);
+    if (system_ && calls_.empty())
       contents_.notes.emplace_back(
-          "the steps send no requests, because the client reported none. See `calls` in "
+          "the text shows no real requests, because the client reported none. See `calls` in "
           "docs/formats/system.md");
-    if (status.ok()) status = os::replace_file(draft_ / kIssueFile, issue_text(issue_of(shrunk, redactor)));
+    list_left_out();
+    if (status.ok()) status = write_script_and_text(issue_of(shrunk, redactor));
     return status.ok() ? Result<Contents>(contents_) : status.error();
   }
 
@@ -217,11 +220,82 @@ class Exporter {
     return {};
   }
 
+  [[nodiscard]] bool lacks_commands() const {
+    return system_ && system_->commands && !with_.contains(Private::kCommands);
+  }
+  [[nodiscard]] bool lacks_values() const {
+    return system_ && system_->generates(run_.info.workload) && !with_.contains(Private::kReplies);
+  }
+
+  /// By the files' contents, because a user's changed copy may have the same name.
+  [[nodiscard]] bool is_included() const {
+    if (run_.is_attached() || system_kind(run_.plan).runs_on_pipes) return false;
+    const fs::path shipped = campaign::shipped_systems_folder() / origin_.filename();
+    return std::ranges::all_of(files_, [&](const auto& entry) {
+      const Result<std::string> text =
+          os::read_file(shipped / entry.first.lexically_relative(env::kSystemCopy));
+      return text.ok() && *text == text_of(entry.second.from);
+    });
+  }
+
+  /// Afterwards, only the files that start the nodes and the client have no kind.
+  void classify_files() {
+    std::map<fs::path, fs::path> open;
+    for (const auto& [to, file] : files_) {
+      if (!file.kind && file.from != yaml_) open[to.lexically_relative(env::kSystemCopy)] = file.from;
+    }
+    const Value tree = read_yaml(system_->text, "").value().value;
+    Value::List settings;
+    for (const char* key : {"node", "roles", "client", "workloads", "faults", "lists"})
+      settings.push_back(tree.member(key));
+    const Words words = env::words_without_node(*system_, run_.plan.system, "{{folder}}");
+    const std::set<fs::path> starting = files_named_by(settings, words, open);
+    const std::set<fs::path> of_commands =
+        files_named_by(tree.member("commands"), words, open, /*by_any_word=*/true);
+    for (const auto& [path, from] : open) {
+      File& file = files_.at(env::kSystemCopy / path);
+      file.kind = starting.contains(path)      ? kind_of_named(from)
+                  : of_commands.contains(path) ? Private::kCommands
+                                               : Private::kFiles;
+      // The project of a compose file in this folder.
+      if (file.kind == Private::kFiles && system_->source && outside_.empty() &&
+          with_.contains(Private::kApplication))
+        file.kind = Private::kApplication;
+    }
+  }
+
+  void list_left_out() {
+    const auto list = [&](Private kind, const std::string& what) {
+      if (!with_.contains(kind))
+        contents_.left_out.push_back(fmt::format("{} (--with {})", what, to_text(kind)));
+    };
+    list(Private::kLogs, "The lines of logs");
+    list(Private::kReplies, "The texts of replies and errors");
+    if (!run_.info.components.empty()) list(Private::kRows, "The rows of databases");
+    if (system_)
+      list(Private::kCommands, system_->commands
+                                   ? "The commands of system.yaml, and its comments"
+                                   : "The requests of the client's setup, and the comments of system.yaml");
+    if (lacks_commands()) contents_.missing.emplace_back("The commands in system/system.yaml");
+    std::size_t others = 0;
+    for (const auto& [to, file] : files_) {
+      // Only the sender sees them, because a name can be private too.
+      if (file.kind == Private::kFiles && is_left_out(file) && ++others <= kOtherFilesNamedMax)
+        contents_.notes.push_back(fmt::format(
+            "{} was left out. If the nodes or the client need it, add --with files", to.string()));
+    }
+    if (others > 0) list(Private::kFiles, plural(others, "other file") + " of the system's folder");
+  }
+
   [[nodiscard]] bool is_left_out(const File& file) const { return file.kind && !with_.contains(*file.kind); }
 
   Redactor learn() {
     // A password such as `postgres` cannot be hidden, and its masks would give it away.
-    std::set<std::string> words = {run_.info.protocol, "true", "false", "null", "None"};
+    std::set<std::string> words = {run_.info.protocol, "true",      "false",    "null",    "None",
+                                   "localhost",        "127.0.0.1", "password", "postgres"};
+    for (const SystemProcess& process : system_ ? system_->all_processes() : std::vector<SystemProcess>())
+      words.insert({process.name, system_->user, fs::path(process.command.at(0)).filename().string()});
+    for (const auto& [to, file] : files_) words.insert(to.filename());
     for (const env::Component& component : application_.components)
       words.insert({component.name, component.image, component.image.substr(0, component.image.find(':'))});
     Redactor redactor(run_.directory, std::move(words));
@@ -241,9 +315,10 @@ class Exporter {
     for (const auto& [to, file] : files_) {
       const bool is_settings =
           file.kind == Private::kEnv || to.extension() == ".yaml" || to.extension() == ".yml";
-      if (is_left_out(file) && is_settings)
+      if (is_left_out(file) && is_settings && file.kind != Private::kFiles)
         redactor.learn_file(text_of(file.from), file.kind == Private::kEnv);
     }
+    if (!is_included_) learn_from_the_rest(redactor);
     if (!with_.contains(Private::kApplication)) {
       for (const env::Component& component : application_.components)
         redactor.learn_file(component.spec, false);
@@ -258,6 +333,31 @@ class Exporter {
     return redactor;
   }
 
+  /// The second guard, for what a public file or a request repeats.
+  void learn_from_the_rest(Redactor& redactor) const {
+    for (const auto& [to, file] : files_) {
+      const bool is_wanted =
+          !is_left_out(file) && (file.kind == Private::kEnv || file.kind == Private::kApplication);
+      if (is_wanted || file.kind == Private::kData) continue;
+      // The texts within system.yaml have escapes.
+      const std::string text = replace_all(text_of(file.from), "\\n", "\n");
+      redactor.learn_literals(text, is_program(file.from));
+      if (file.kind) redactor.learn_token(only_word_of(text));
+    }
+    for (const auto& [position, calls] : calls_) {
+      for (const Value& call : calls.as_list() != nullptr ? *calls.as_list() : Value::List())
+        redactor.learn_literals(detail_text(call, "command") + "\n" + detail_text(call, "reply"),
+                                /*is_program=*/false);
+    }
+    redactor.learn_literals(campaign::print_plan_in(draft_, run_.plan), /*is_program=*/false);
+  }
+
+  Status write_file(const fs::path& to, const std::string& text) {
+    contents_.included.push_back(to);
+    const Status made = os::make_folder((draft_ / to).parent_path());
+    return made.ok() ? os::replace_file(draft_ / to, text, os::Durable::kNo) : made;
+  }
+
   Status write_files(const Redactor& redactor) {
     bool lacks_application = false;
     for (const auto& [to, file] : files_) {
@@ -265,13 +365,15 @@ class Exporter {
       const bool is_named =
           file.kind != Private::kApplication || kind_of(file.from) || !is_within(to, place_of(outside_));
       lacks_application = lacks_application || (is_left_out(file) && !is_named);
-      if (is_left_out(file) && is_named)
+      if (is_left_out(file) && is_named && file.kind != Private::kFiles)
         contents_.missing.push_back(
-            fmt::format("{}, which was left out as {} file", to.string(),
-                        file.kind == Private::kData ? "a data" : fmt::format("an {}", to_text(*file.kind))));
+            fmt::format("{}, which was left out (--with {})", to.string(), to_text(*file.kind)));
       if (is_left_out(file)) continue;
-      Result<std::string> text = os::read_file(file.from, os::kNoSizeLimit);
+      if (Status small = check_size(file.from, kFileMibMax); !small.ok()) return small;
+      Result<std::string> text = os::read_file(file.from, kFileMibMax << 20U);
       if (!text.ok()) return invalid_argument(text.error().message);
+      if (file.from == yaml_ && !with_.contains(Private::kCommands))
+        text = print_without_commands(read_yaml(system_->text, "").value().value);
       std::string clean = redactor.clean_file(*text);
       if (file.kind == Private::kData && clean != *text) {
         contents_.missing.push_back(
@@ -280,18 +382,15 @@ class Exporter {
       }
       if (clean != *text)
         contents_.missing.push_back(fmt::format("The values that are {} in {}", kRedacted, to.string()));
-      if (file.from == yaml_) clean = move_paths(std::move(clean));
-      if (file.kind != Private::kData && clean.size() < kSmallFileBytes &&
-          env::mask_credentials(clean) != clean)
+      if (Status taken = file.from == yaml_ ? take_public_system(clean) : Status(); !taken.ok()) return taken;
+      if (!is_included_ && file.kind != Private::kData && clean.size() < kSmallFileBytes &&
+          Redactor::has_credential(clean))
         contents_.notes.push_back(fmt::format("{} seems to have a credential, which was kept", to.string()));
-      Status status = os::make_folder((draft_ / to).parent_path());
-      if (status.ok()) status = os::replace_file(draft_ / to, clean, os::Durable::kNo);
-      if (!status.ok()) return status;
+      if (Status written = write_file(to, clean); !written.ok()) return written;
       std::error_code ignored;  // Ignored: the file is ours.
       if ((fs::status(file.from, ignored).permissions() & fs::perms::owner_exec) != fs::perms::none)
         fs::permissions(draft_ / to, fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec,
                         fs::perm_options::add, ignored);
-      contents_.included.push_back(to);
     }
     if (lacks_application)
       contents_.missing.push_back(
@@ -305,15 +404,20 @@ class Exporter {
   }
 
   /// The steps are then made from what the receiver has.
-  std::string move_paths(std::string yaml) {
+  Status take_public_system(std::string& yaml) {
     for (const std::string& written : paths_) {
       if (const fs::path path = normal(origin_ / written);
           !is_within(path, origin_) || fs::path(written).is_absolute())
         yaml = with_path(std::move(yaml), written, place_of(path).lexically_relative(env::kSystemCopy));
     }
-    if (Result<SystemDescription> system = parse_system(yaml, "system.yaml"); system.ok())
-      system_ = *std::move(system);
-    return yaml;
+    Result<SystemDescription> system = parse_system(yaml, "system.yaml");
+    if (!system.ok())
+      return invalid_argument(
+          fmt::format("a secret is also a word of system.yaml, which is invalid with its masks: {}. Use "
+                      "another value for the secret",
+                      system.error().message));
+    system_ = *std::move(system);
+    return {};
   }
 
   Status clean_run(const Redactor& redactor) {
@@ -349,11 +453,11 @@ class Exporter {
     return {};
   }
 
-  Status write_plan_and_report() {
+  Status write_plan_and_report(const Redactor& redactor) {
     if (system_) run_.plan.system.folder = draft_ / env::kSystemCopy;
     Result<report::ReportInput> input = campaign::report_input(run_);
     if (!input.ok()) return input.error();
-    input->plan_text = campaign::print_plan_in(draft_, run_.plan);
+    input->plan_text = redactor.clean_file(campaign::print_plan_in(draft_, run_.plan));
     input->options = run_.plan.system.options;
     input->log_lines = run_.verdict.log_lines;
     const Result<std::string> html = report::render_report(*input);
@@ -362,8 +466,55 @@ class Exporter {
     return status.ok() ? os::replace_file(draft_ / report::file_names::kPlanGiven, input->plan_text) : status;
   }
 
+  [[nodiscard]] std::map<std::int64_t, Value> public_calls() const {
+    std::map<std::int64_t, Value> kept;
+    for (auto [position, calls] : calls_) {
+      // A setup often logs in.
+      const bool is_private = position == campaign::kSetUpCalls ? !with_.contains(Private::kCommands)
+                                                                : lacks_commands() || lacks_values();
+      if (is_private || calls.as_list() == nullptr) continue;
+      for (Value& call : *calls.as_list()) {
+        if (!with_.contains(Private::kReplies)) set_detail(call, "reply", "");
+      }
+      kept[position] = std::move(calls);
+    }
+    return kept;
+  }
+
+  Status write_script_and_text(Issue issue) {
+    if (issue.scenario.has_script()) {
+      issue.script = make_script(issue.scenario);
+      if (lacks_commands())
+        issue.script.limits.emplace("It runs only after you have put the commands into script/load.json.");
+      if (lacks_values()) issue.script.limits.emplace("Its operations lack their keys and values.");
+    }
+    for (const auto& [path, text] : issue.script.files) {
+      if (Status written = write_file(path, text); !written.ok()) return written;
+    }
+    for (const std::string& limit : issue.script.limits)
+      contents_.notes.push_back("the script differs from the run. " + limit);
+    if (options_.verify) {
+      if (!issue.scenario.has_script())
+        return invalid_argument(
+            "this run gets no script, because its nodes or its client are part of Ordeal. Export it without "
+            "--verify");
+      if (lacks_commands())
+        return invalid_argument(
+            "the script needs your commands, which are private. To include them, add --with commands");
+      if (lacks_values())
+        return invalid_argument(
+            "the script needs your workload's values, which are private. To include them, add --with "
+            "replies");
+      const Result<Verification> verification = verify_script(issue.script, draft_, options_.progress);
+      if (!verification.ok()) return verification.error();
+      contents_.verification = *verification;
+    }
+    issue.contents = contents_;
+    return os::replace_file(draft_ / kIssueFile, issue_text(issue));
+  }
+
   Issue issue_of(const std::optional<ShrinkResult>& shrunk, const Redactor& redactor) const {
-    Issue issue{{run_, system_ ? &*system_ : nullptr, campaign::read_requests(run_.directory),
+    Issue issue{{run_, system_ ? &*system_ : nullptr, public_calls(),
                  !shrunk                                 ? kFaultsToldMax
                  : run_.faults.size() <= kRepeatsToldMax ? kRepeatsToldMax
                                                          : shrunk->faults},
@@ -372,6 +523,7 @@ class Exporter {
     for (const env::Component& component : application_.components)
       issue.images.push_back(fmt::format("{}: {}", component.name,
                                          component.image.empty() ? "built from source" : component.image));
+    if (!with_.contains(Private::kLogs)) return issue;
     const std::vector<const report::FaultRecord*> faults = issue.scenario.faults();
     issue.log_lines = campaign::unusual_log_lines(run_.directory, run_.history, run_.info.node_names,
                                                   faults.empty() ? Duration() : faults.front()->asked,
@@ -388,13 +540,15 @@ class Exporter {
     for (campaign::LogLine& line : issue.log_lines)
       line.quote.text = redactor.clean(std::string_view(line.quote.text));
     issue.has_logs = !campaign::node_logs(run_.directory / "nodes", run_.info.node_names).empty();
-    issue.contents = contents_;
     return issue;
   }
 
   FailedRun run_;
   const fs::path draft_;
-  const std::set<Private>& with_;
+  const ExportOptions& options_;
+  std::set<Private> with_;
+  bool is_included_ = false;  ///< Ordeal started a database that comes with it
+  std::map<std::int64_t, Value> calls_;
   const fs::path origin_;  ///< the system's own folder, which has what the store leaves out
   fs::path outside_;       ///< the folder of the application's files that are not in it. Empty: all are
   fs::path yaml_;
@@ -407,11 +561,7 @@ class Exporter {
 
 }  // namespace
 
-std::string_view to_text(Private kind) {
-  return std::array{"env", "application", "data"}.at(static_cast<std::size_t>(kind));
-}
-
-Result<Contents> export_run(FailedRun run, const fs::path& folder, const std::set<Private>& with) {
+Result<Contents> export_run(FailedRun run, const fs::path& folder, const ExportOptions& options) {
   std::error_code error;
   const fs::path target = fs::weakly_canonical(normal(fs::absolute(folder)), error);
   if (fs::exists(target, error) && !(fs::is_directory(target, error) && fs::is_empty(target, error)))
@@ -419,7 +569,7 @@ Result<Contents> export_run(FailedRun run, const fs::path& folder, const std::se
         fmt::format("{} exists already. Remove it, or name another folder with --output", folder.string()));
   const fs::path draft = target.parent_path() / fmt::format(".export-{}", ::getpid());
   if (Status made = os::make_folder(draft); !made.ok()) return invalid_argument(made.error().message);
-  Result<Contents> contents = Exporter(std::move(run), draft, with).write();
+  Result<Contents> contents = Exporter(std::move(run), draft, options).write();
   if (contents.ok()) fs::rename(draft, target, error);
   if (contents.ok() && error) contents = os::path_error("write", target, error.value());
   fs::remove_all(draft, error);

@@ -1,9 +1,9 @@
 #pragma once
-// `ordeal export`: writes the folder of a bug report. It starts no node, and runs no program of the system.
+// `ordeal export`: writes the folder of a bug report. Unless it verifies, it runs no program of the system.
 
 #include "controller/reproduce/issue_text.h"
+#include "controller/reproduce/private.h"
 
-#include <cstdint>
 #include <filesystem>
 #include <set>
 
@@ -11,14 +11,16 @@ namespace ordeal::reproduce {
 
 inline constexpr const char* kIssueFile = "issue.md";
 
-/// The kinds of file that an export leaves out unless it is asked for them.
-enum class Private : std::uint8_t { kEnv, kApplication, kData };
-/// "env", "application", "data".
-[[nodiscard]] std::string_view to_text(Private kind);
+struct ExportOptions {
+  std::set<Private> with;
+  bool verify = false;
+  Progress progress;  ///< of the verification
+};
 
 /// If the run was shrunk, it tells a run of the shrunk plan. The folder appears whole, or not at all.
-/// kInvalidArgument: `folder` is neither new nor empty, or the system cannot be read.
+/// kInvalidArgument: `folder` is neither new nor empty, the system cannot be read, a file is too large, or
+/// the run cannot be verified.
 [[nodiscard]] Result<Contents> export_run(FailedRun run, const std::filesystem::path& folder,
-                                          const std::set<Private>& with);
+                                          const ExportOptions& options);
 
 }  // namespace ordeal::reproduce

@@ -17,6 +17,11 @@ bool FailedRun::is_attached() const {
   return std::ranges::count(info.repeat, "--attach") > 0;
 }
 
+std::string FailedRun::anomaly() const {
+  const auto [finding, witness] = report::subject_of(verdict);
+  return witness != nullptr ? witness->anomaly : finding != nullptr ? std::string(anomaly_of(*finding)) : "";
+}
+
 bool FailedRun::is_told_by_write() const {
   const report::Headline& headline = verdict.headline;
   return headline.checker == "footprints" ||

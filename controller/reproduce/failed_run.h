@@ -18,6 +18,8 @@ struct FailedRun : campaign::RunResult {
   std::map<std::string, Value> requests;    ///< by the id of a fault: the value of its invocation
 
   [[nodiscard]] bool is_attached() const;
+  /// The code of the anomaly that the headline tells. Empty: an earlier release has not stored it.
+  [[nodiscard]] std::string anomaly() const;
   /// Whether the headline is of a write that was answered rightly, and went wrong later.
   [[nodiscard]] bool is_told_by_write() const;
   /// When the violation showed, or else the end of the history.

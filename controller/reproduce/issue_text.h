@@ -2,8 +2,8 @@
 // The Markdown text of an export, for an issue tracker. Pure.
 
 #include "controller/campaign/log_lines.h"
-#include "controller/reproduce/shell_steps.h"
 #include "controller/reproduce/shrinking.h"
+#include "controller/reproduce/verify.h"
 
 #include <optional>
 #include <string>
@@ -13,8 +13,10 @@ namespace ordeal::reproduce {
 
 struct Contents {
   std::vector<std::string> included;
-  std::vector<std::string> missing;  ///< what the receiver must supply, each with the reason
-  std::vector<std::string> notes;    ///< for the sender
+  std::vector<std::string> left_out;  ///< each with the flag that includes it
+  std::vector<std::string> missing;   ///< what the receiver must supply, each with the reason
+  std::vector<std::string> notes;     ///< for the sender
+  Verification verification;
 };
 
 struct Issue {
@@ -23,6 +25,7 @@ struct Issue {
   std::vector<std::string> images = {};  ///< "web: shop:1"
   std::vector<campaign::LogLine> log_lines = {};
   bool has_logs = false;
+  Script script = {};
   Contents contents = {};
 };
 

@@ -5,6 +5,7 @@
 #include "controller/systems/credentials.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <regex>
 
@@ -20,6 +21,38 @@ bool has_any(std::string_view text, int (*is_wanted)(int)) {
 
 bool looks_random(std::string_view value) {
   return has_any(value, std::isdigit) && has_any(value, std::isalpha);
+}
+
+/// Unlike `password_encryption` or `token_file`.
+bool ends_as_credential(std::string_view name) {
+  static constexpr std::array kEndings = {"pass",  "password", "passwd", "passphrase",    "pwd",   "secret",
+                                          "token", "key",      "bearer", "authorization", "cookie"};
+  const std::string lower = ascii_lower(name);
+  return lower != "key" &&
+         std::ranges::any_of(kEndings, [&](const char* end) { return lower.ends_with(end); });
+}
+
+/// The words that closely follow a credential's name in any syntax, and the long ones of a URL.
+std::vector<std::string_view> tokens_in(std::string_view line, bool is_program) {
+  constexpr std::size_t kUrlTokenBytes = 16;
+  std::vector<std::string_view> tokens;
+  int expected = 0;
+  const std::size_t url = line.find("://");
+  for (const std::string_view word : split_at(line, " \t\"'\\=:,;()[]{}<>/?&@")) {
+    if (word.empty()) continue;
+    const auto at = static_cast<std::size_t>(word.data() - line.data());
+    const char before = at == 0 ? ' ' : line[at - 1];
+    const bool is_literal = !is_program || before == '"' || before == '\'';
+    const bool is_in_url = word.size() >= kUrlTokenBytes && at > url && at < line.find_first_of(" \"'", url);
+    // Not a file, a host, a variable, or a method such as scram-sha-256.
+    const bool is_name = word.find_first_of(".$") != std::string_view::npos || word.starts_with("scram-") ||
+                         ends_as_credential(word);
+    if (((expected-- > 0 && is_literal && before != '/') || is_in_url) && !is_name) tokens.push_back(word);
+    if (ends_as_credential(word) || (word == "key" && (before == '?' || before == '&'))) expected = 1;
+    // A user's name may come first.
+    if (ascii_lower(word).ends_with("auth") || word.ends_with("login")) expected = 2;
+  }
+  return tokens;
 }
 
 /// Where the name of a run's folder ends, such as /20270101T183113Z-002. npos: there is none.
@@ -69,6 +102,36 @@ void Redactor::learn_file(std::string_view text, bool is_env) {
     if (value.size() >= kLongValueBytes && !line.starts_with('#') && !value.starts_with('/'))
       learn_value(value, line.find('=') == std::string_view::npos);
   }
+}
+
+void Redactor::learn_token(std::string_view word) {
+  if (word.size() >= kLongValueBytes && looks_random(word)) learn_value(word);
+}
+
+void Redactor::learn_literals(std::string_view text, bool is_program) {
+  for (const std::string_view line : split_at(text, "\r\n")) {
+    for (const std::string_view token : tokens_in(line, is_program)) learn_token(token);
+  }
+  for (const auto& [name, value] : env::find_named_values(text)) {
+    if (value.size() < kLongValueBytes || !ends_as_credential(name)) continue;
+    const std::string_view word = value.substr(value.rfind(' ') + 1);
+    if (word.find_first_of("()[]{}") != std::string_view::npos || word.find_first_of("/.-") == 0) continue;
+    if (word.ends_with(".key") || word.ends_with(".pem")) continue;
+    const bool is_quoted =
+        text.substr(static_cast<std::size_t>(value.data() - text.data()) - 1).find_first_of("\"'") == 0;
+    // These may be a variable of the program, or the name of one in the environment.
+    const bool is_name = (is_program && !is_quoted) || !has_any(word, std::islower) || word != value;
+    if (is_name || !env::names_credential(name)) {
+      learn_token(word);
+    } else {
+      learn_value(word);
+    }
+  }
+}
+
+bool Redactor::has_credential(const std::string& text) {
+  const std::string rest = replace_all(text, kRedacted, "$X");
+  return env::mask_credentials(rest) != rest;
 }
 
 std::string Redactor::clean(std::string_view text) const {

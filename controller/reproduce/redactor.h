@@ -29,6 +29,14 @@ class Redactor {
   /// Of a file that is left out. Besides credentials, that covers the long values of variables, and values
   /// that look random. In an env file, it covers every long value.
   void learn_file(std::string_view text, bool is_env);
+  /// Of any file, also one that must still work. It takes only what is plainly a password or a key.
+  /// A server and its client then agree on kRedacted.
+  void learn_literals(std::string_view text, bool is_program);
+  /// Only if it is long, and has both letters and digits.
+  void learn_token(std::string_view word);
+
+  /// Whether it seems to have one that is not masked.
+  [[nodiscard]] static bool has_credential(const std::string& text);
 
   /// For logs, errors and replies.
   [[nodiscard]] std::string clean(std::string_view text) const;

@@ -1,16 +1,16 @@
 #include "controller/reproduce/shell_steps.h"
 
 #include "checkers/detail_members.h"
-#include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
-#include "controller/campaign/guest/recording.h"
 #include "controller/campaign/request_log.h"
 #include "controller/env/addresses.h"
 #include "controller/report/encode.h"
+#include "controller/report/headline/deciding_write.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
 #include "controller/reproduce/redactor.h"
-#include "controller/systems/external/node_task.h"
+#include "controller/run/command_terms.h"
+#include "controller/systems/external/own_parts.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -27,23 +27,12 @@ using report::shell_word;
 
 constexpr std::size_t kReplyCharactersMax = 400;
 
-std::string comment(std::string_view text, std::string_view indent = "") {
-  std::string lines;
-  for (const std::string_view line : split_at(text, "\r\n"))
-    lines += fmt::format("# {}{}\n", indent, printable(line));
-  return lines;
-}
-
 std::string address_of(NodeId node) {
   return env::plan_endpoints(std::clamp(node.value(), 1U, env::kNodesMax)).back().ipv4;
 }
 
 std::string data_of(NodeId node) {
   return fmt::format("{}/data/{}/system", kRunRoot, node_name(node));
-}
-
-std::string words_in(const Value& list) {
-  return report::command_words(detail_texts(Value::Map{{"words", list}}, "words"));
 }
 
 /// The commands as they are, and the rest as comments.
@@ -70,83 +59,6 @@ std::string calls_text(const Scenario& scenario, std::int64_t position, bool is_
 bool has_commands(std::string_view script) {
   return std::ranges::any_of(split_at(script, "\n"),
                              [](std::string_view line) { return !line.empty() && line[0] != '#'; });
-}
-
-Value task_of(const Scenario& scenario, NodeId node) {
-  std::vector<NodeWords> nodes;
-  for (std::uint32_t n = 1; n <= scenario.run.info.nodes; ++n)
-    nodes.push_back({node_name(NodeId(n)), n, address_of(NodeId(n)), address_of(NodeId(n)),
-                     data_of(NodeId(n)), fmt::format("{}/system", kRunRoot)});
-  std::map<std::string, std::string> options(scenario.run.plan.system.options.begin(),
-                                             scenario.run.plan.system.options.end());
-  for (const SystemOption& option : scenario.system->options) {
-    if (option.secret) options[option.name] = kRedacted;
-  }
-  return parse_json(
-             env::NodeTask(*scenario.system, nodes, node, {options.begin(), options.end()}, "", {}).text())
-      .value();
-}
-
-std::string node_script(const Value& task, const std::string& name, const std::vector<std::string>& common) {
-  const std::string data = detail_text(task, "folder");
-  const std::string user = shell_word(detail_text(task, "user"));
-  const bool has_user = !detail_text(task, "user").empty();
-  std::vector<std::string> own = detail_texts(task, "environment");
-  std::erase_if(own, [&](const std::string& variable) { return std::ranges::count(common, variable) > 0; });
-  own.insert(own.begin(), {"env", "-C", data});
-  std::string text = fmt::format(
-      "\n{0}() {{ ip netns exec {0} {1}{2} \"$@\"; }}\nmkdir -p {3}\n", name,
-      has_user ? fmt::format("setpriv --reuid {0} --regid \"$(id -g {0})\" --init-groups ", user) : "",
-      report::command_words(own), data);
-  for (const Value& file : detail_list(task, "files")) {
-    const std::vector<std::string> parts = detail_texts(Value::Map{{"file", file}}, "file");
-    const std::string path = shell_word((std::filesystem::path(data) / parts.at(0)).string());
-    text += fmt::format("printf %s '{}' | install -D -m {} /dev/stdin {}\n",
-                        replace_all(printable(parts.at(1)), "'", R"('\'')"),
-                        parts.size() > 2 ? parts[2] : "644", path);
-  }
-  if (has_user) text += fmt::format("chown -R {} {}\n", user, data);
-  for (const Value& step : detail_list(task, "before_first_start"))
-    text += fmt::format("until {} {}; do sleep 1; done\n", name, words_in(step));
-  text += fmt::format("start_{}() {{\n", name);
-  for (const Value& process : detail_list(task, "processes"))
-    text += fmt::format("  {0} \"$@\" {1} >> {2}/{0}.log 2>&1 &\n", name, words_in(*process.find("command")),
-                        kRunRoot);
-  return text + fmt::format("}}\nstart_{}\n", name);
-}
-
-/// Flags with which strace does the same. Empty: it cannot.
-std::string strace_flags(const FaultRecord& fault, const Value& asked) {
-  static const std::map<std::string, std::string> calls = {
-      {"read", "read,pread64"},    {"write", "write,pwrite64,writev"},
-      {"sync", "fsync,fdatasync"}, {"resize", "ftruncate,fallocate"},
-      {"create", "openat"},        {"rename", "/^rename"},
-      {"unlink", "/^unlink"},      {"mkdir", "/^mkdir"}};
-  static const std::map<std::string, std::pair<std::string, std::string>> shapes = {
-      {"slow", {"sync", "delay_enter"}},
-      {"sync-error", {"sync", "error=EIO"}},
-      {"read-error", {"read", "error=EIO"}},
-      {"error", {"write", "error=EIO"}},
-      {"full", {"write", "error=ENOSPC"}}};
-  const bool is_disk = fault.traits().kind == FaultKind::kDisk && shapes.contains(fault.shape);
-  const std::string file = detail_text(fault.call, "file");
-  const std::string call =
-      file.empty() && is_disk ? shapes.at(fault.shape).first : detail_text(fault.call, "call");
-  // Without a path, reads and writes of sockets would fail too.
-  if (fault.nodes.size() != 1 || !calls.contains(call) || file.find('#') != std::string::npos ||
-      (file.empty() && call != "sync") || (!is_disk && fault.shape_traits().effect != FaultEffect::kStops))
-    return {};
-  std::string effect = is_disk ? shapes.at(fault.shape).second : "signal=KILL";
-  if (fault.shape == "slow") effect += fmt::format("={}ms", detail_number(asked, "delay-ns") / 1'000'000);
-  if (detail_number(asked, "calls") == 1) effect += ":when=1";
-  return fmt::format(
-      "strace -f -qq -o /dev/null{} -e inject={}:{}",
-      file.empty()
-          ? ""
-          : " -P " +
-                shell_word(
-                    (std::filesystem::path(data_of(fault.nodes.front())) / file).lexically_normal().string()),
-      calls.at(call), effect);
 }
 
 class StepWriter {
@@ -190,7 +102,8 @@ class StepWriter {
     const std::size_t write = run_.verdict.headline.offending.value_or(SIZE_MAX);
     if (write >= run_.history.size()) return;
     const SystemDescription* system = scenario_.system;
-    const bool has_read = system != nullptr && system->commands && system->commands->lines.contains("read");
+    const bool has_read = system != nullptr && system->commands && system->commands->lines.contains("read") &&
+                          scenario_.calls.contains(campaign::kSetUpCalls);
     const Value value = run_.history.op(write).value;
     const std::string mark = value.as_string() == nullptr ? to_text(value) : *value.as_string();
     steps_.emplace(run_.shown_at(),
@@ -203,15 +116,13 @@ class StepWriter {
     const Op answered = run_.history.op(end.value_or(invoke));
     const NodeId node = answered.node == kNoNode ? asked.node : answered.node;
     const bool is_wrong = invoke == run_.verdict.headline.offending;
+    const bool is_deciding = invoke == report::deciding_write(run_.history, run_.verdict.headline);
     const Duration until = end ? answered.time : run_.shown_at();
     const bool meets_fault = std::ranges::any_of(faults_, [&](const FaultRecord* fault) {
       const auto is_within = [&](Duration time) { return time > asked.time && time < until; };
       return is_within(fault->asked) || is_within(fault->stop_asked.value_or(Duration()));
     });
     std::string calls = calls_text(scenario_, answered.index);
-    // A node that was just started may need longer than it did in the run.
-    if (has_commands(calls) && is_wrong && answered.type == OpType::kOk && asked.f == "read")
-      calls = fmt::format("for _ in {{1..20}}; do {{\n{}}} && break; sleep 0.2; done\n", calls);
     if (has_commands(calls) && meets_fault) calls = fmt::format("{{\n{}}} &\n", calls);
     steps_.emplace(
         asked.time,
@@ -220,77 +131,11 @@ class StepWriter {
                             asked.key.is_nil() ? "" : fmt::format("key {}, ", report::value_words(asked.key)),
                             report::operation_words(asked, end ? &answered : nullptr),
                             meets_fault ? ". It stays open during the next steps" : "",
-                            !is_wrong                 ? ""
+                            !is_wrong ? (is_deciding ? ". THIS IS THE WRITE IN QUESTION." : "")
                             : run_.is_told_by_write() ? ". THIS ONE GOES WRONG LATER."
                                                       : ". THIS ONE IS WRONG.")) +
             calls);
     if (meets_fault) steps_.emplace(until + seconds(1), comment("The open request has ended by now."));
-  }
-
-  [[nodiscard]] std::string fault_words(const FaultRecord& fault) const {
-    std::string words = fmt::format("{} {}", fault.kind, report::describe_targets(fault, run_.info.nodes));
-    for (const auto& [name, value] : *run_.requests.at(fault.id).as_map()) {
-      if (name.ends_with("-ns"))
-        words += fmt::format(", {} {}", name.substr(0, name.size() - 3),
-                             report::length_words(Duration(detail_number(run_.requests.at(fault.id), name))));
-      if (name.ends_with("-percent") || name == "rate-ppm" || name == "files" || name == "calls" ||
-          name == "status")
-        words += fmt::format(", {} {}", name, to_text(value));
-    }
-    if (fault.call.find("call") != nullptr)
-      words += fmt::format(", just before its call: {} {}{}", detail_text(fault.call, "call"),
-                           detail_text(fault.call, "file"), detail_text(fault.call, "peer"));
-    if (fault.traits().loses_unsynced)
-      words += ". The node also loses all that it has not synced, which a kill alone does not do";
-    if (const NodeId leader = run_.leader_at(fault.asked); leader != kNoNode)
-      words += fmt::format(". {} was the leader", node_name(leader));
-    return named(words);
-  }
-
-  /// Whether it waits for a call that the node makes while it starts after `stop`.
-  [[nodiscard]] bool meets_start(const FaultRecord& fault, const FaultRecord& stop) const {
-    return !fault.call.is_nil() && stop.shape_traits().effect == FaultEffect::kStops &&
-           stop.nodes == fault.nodes && stop.stop_asked && fault.asked >= *stop.stop_asked &&
-           fault.asked < *stop.stop_asked + seconds(1);
-  }
-
-  [[nodiscard]] std::pair<std::string, std::string> process_commands(const FaultRecord& fault) const {
-    const Value& asked = run_.requests.at(fault.id);
-    const std::string tracer = strace_flags(fault, asked);
-    const FaultEffect effect = fault.shape_traits().effect;
-    std::string start;
-    std::string heal;
-    for (const Cut& cut : fault.cuts) {
-      const std::string rule =
-          fmt::format("INPUT -s {} -j {}\n", address_of(cut.from), fault.reject ? "REJECT" : "DROP");
-      start += fmt::format("ip netns exec {} iptables -A {}", node_name(cut.to), rule);
-      heal += fmt::format("ip netns exec {} iptables -D {}", node_name(cut.to), rule);
-    }
-    for (const NodeId node : fault.nodes) {
-      const std::string pids = fmt::format("$(ip netns pids {})", node_name(node));
-      const auto meets =
-          std::ranges::find_if(faults_, [&](const FaultRecord* other) { return meets_start(*other, fault); });
-      const bool is_traced_from_start =
-          std::ranges::any_of(faults_, [&](const FaultRecord* stop) { return meets_start(fault, *stop); });
-      if (!tracer.empty() && is_traced_from_start) {
-        start += "# The start above has done that.\n";
-      } else if (!tracer.empty()) {
-        start += fmt::format("{} -p \"{}\" & tracer{}=$!\n", tracer, pids, fault.id);
-        heal += fmt::format("kill $tracer{}\n", fault.id);
-      } else if (fault.shape_traits().takes_node_down()) {
-        start += fmt::format("kill -{} {}\n",
-                             effect == FaultEffect::kPauses                ? "STOP"
-                             : fault.traits().kind == FaultKind::kShutdown ? scenario_.system->stop
-                                                                           : "KILL",
-                             pids);
-      }
-      if (effect == FaultEffect::kPauses) heal += fmt::format("kill -CONT {}\n", pids);
-      if (effect == FaultEffect::kStops)
-        heal += fmt::format(
-            "start_{}{}\n", node_name(node),
-            meets == faults_.end() ? "" : " " + strace_flags(**meets, run_.requests.at((*meets)->id)));
-    }
-    return {start, heal};
   }
 
   [[nodiscard]] std::pair<std::string, std::string> compose_commands(const FaultRecord& fault) const {
@@ -299,7 +144,9 @@ class StepWriter {
       if (std::ranges::find_first_of(component.nodes, fault.nodes) != component.nodes.end())
         services.insert(shell_word(component.name));
     }
-    if (!fault.shape_traits().takes_node_down() || services.empty()) return {};
+    // A kill is not a power loss, and would suggest that the bug is gone.
+    if (!fault.shape_traits().takes_node_down() || fault.traits().loses_unsynced || services.empty())
+      return {};
     const bool pauses = fault.shape_traits().effect == FaultEffect::kPauses;
     const auto command = [&](const char* verb) {
       return fmt::format("docker compose {} {}\n", verb, fmt::join(services, " "));
@@ -311,12 +158,12 @@ class StepWriter {
   }
 
   void add_fault(const FaultRecord& fault) {
-    const auto [start, heal] = scenario_.has_processes()           ? process_commands(fault)
-                               : run_.info.environment == "docker" ? compose_commands(fault)
-                                                                   : std::pair<std::string, std::string>();
+    const auto [start, heal] =
+        run_.info.environment == "docker" ? compose_commands(fault) : std::pair<std::string, std::string>();
     steps_.emplace(fault.asked,
-                   comment(fmt::format("{:.2f} s: {}.{}", fault.asked.seconds(), fault_words(fault),
-                                       start.empty() ? " This script cannot inject it." : "")) +
+                   comment(fmt::format(
+                       "{:.2f} s: {}.{}", fault.asked.seconds(), scenario_.fault_words(fault),
+                       start.empty() && !scenario_.has_script() ? " These steps cannot inject it." : "")) +
                        start);
     if (fault.stop_asked && *fault.stop_asked <= run_.shown_at())
       steps_.emplace(
@@ -357,45 +204,56 @@ std::vector<const FaultRecord*> Scenario::faults() const {
           all.begin() + static_cast<std::ptrdiff_t>(std::min(begin + faults_max, all.size()))};
 }
 
-std::string start_script(const Scenario& scenario) {
-  const FailedRun& run = scenario.run;
-  std::string set_up = calls_text(scenario, campaign::kSetUpCalls);
-  if (!scenario.has_processes()) return set_up;
-  std::vector<Value> tasks;
-  for (std::uint32_t n = 1; n <= run.info.nodes; ++n) tasks.push_back(task_of(scenario, NodeId(n)));
-  // Outside its own namespaces, the script would mount over the reader's /mnt and /run.
-  std::string text = fmt::format(
-      "[ $$ = 1 ] || {{ echo 'Run this script with the unshare command above.'; exit 1; }}\n"
-      "mount --bind \"$(mktemp -d -p /var/tmp)\" {0}; chmod 755 {0}; mount -t tmpfs none /run\n"
-      "cp -r system {0}; mkdir -m 777 {0}/system-shared\n"
-      "ip link add br0 up type bridge; ip address add 10.118.0.254/24 dev br0; ip link set lo up\n"
-      "for i in $(seq {1}); do\n"
-      "  ip netns add n$i; ip link add v$i up master br0 type veth peer name eth0 netns n$i\n"
-      "  ip -n n$i address add 10.118.0.$i/24 dev eth0; ip -n n$i link set eth0 up; ip -n n$i link set lo "
-      "up\n"
-      "done\n",
-      kRunRoot, run.info.nodes);
-  std::vector<std::string> common = detail_texts(tasks.front(), "environment");
-  std::erase_if(common, [&](const std::string& variable) {
-    return variable.starts_with("PATH=") || std::ranges::any_of(tasks, [&](const Value& task) {
-             const auto own = detail_texts(task, "environment");
-             return std::ranges::count(own, variable) == 0;
-           });
-  });
-  if (!common.empty()) text += fmt::format("export {}\n", report::command_words(common));
-  std::string after;
-  for (std::uint32_t n = 1; n <= run.info.nodes; ++n) {
-    text += node_script(tasks[n - 1], node_name(NodeId(n)), common);
-    for (const Value& step : detail_list(tasks[n - 1], "after_first_start"))
-      after += fmt::format("until {} {}; do sleep 1; done\n", node_name(NodeId(n)), words_in(step));
+std::string Scenario::fault_words(const FaultRecord& fault) const {
+  std::string words = fmt::format("{} {}", fault.kind, report::describe_targets(fault, run.info.nodes));
+  for (const auto& [name, value] : *run.requests.at(fault.id).as_map()) {
+    if (name.ends_with("-ns"))
+      words += fmt::format(", {} {}", name.substr(0, name.size() - 3),
+                           report::length_words(Duration(detail_number(run.requests.at(fault.id), name))));
+    if (name.ends_with("-percent") || name == "rate-ppm" || name == "files" || name == "calls" ||
+        name == "status")
+      words += fmt::format(", {} {}", name, to_text(value));
   }
-  // On this machine's clock, a guest's run includes its packing and its emulation.
-  const Result<campaign::Recording> guest = campaign::read_recording(run.directory);
-  const Duration whole =
-      guest.ok() ? guest->ended_at : run.info.ended.value_or(run.info.started) - run.info.started;
-  const Duration start = whole - run.verdict.length;
-  return fmt::format("{}\n{}sleep {}  # Until the cluster serves.\n{}", text, after,
-                     std::max<std::int64_t>(start.ms() / 1000, 5), set_up);
+  if (fault.call.find("call") != nullptr)
+    words += fmt::format(", just before its call: {} {}{}", detail_text(fault.call, "call"),
+                         detail_text(fault.call, "file"), detail_text(fault.call, "peer"));
+  if (fault.traits().loses_unsynced) words += ". The node also loses all that it has not synced";
+  if (const NodeId leader = run.leader_at(fault.asked); leader != kNoNode)
+    words += fmt::format(". {} was the leader", node_name(leader));
+  return report::with_node_names(words, run.info.node_names);
+}
+
+bool Scenario::has_script() const {
+  if (!has_processes()) return false;
+  if (system->commands) return counts_marks(run.plan);
+  return !system->client.empty() && system->client.front() != env::kOwnProgram && run.info.workload != "lock";
+}
+
+std::vector<NodeWords> Scenario::nodes() const {
+  std::vector<NodeWords> all;
+  for (NodeId node(1); node.value() <= run.info.nodes; ++node)
+    all.push_back({node_name(node), node.value(), address_of(node), address_of(node), data_of(node),
+                   fmt::format("{}/system", kRunRoot)});
+  return all;
+}
+
+Words Scenario::options() const {
+  Words chosen(run.plan.system.options.begin(), run.plan.system.options.end());
+  for (const SystemOption& option : system->options) {
+    if (option.secret) chosen[option.name] = option.optional ? "" : kRedacted;
+  }
+  return chosen;
+}
+
+Words Scenario::words_of(NodeId node) const {
+  return words_at(*system, nodes(), std::clamp(node.value(), 1U, run.info.nodes) - 1, options());
+}
+
+std::string comment(std::string_view text, std::string_view indent) {
+  std::string lines;
+  for (const std::string_view line : split_at(text, "\r\n"))
+    lines += fmt::format("# {}{}\n", indent, printable(line));
+  return lines;
 }
 
 std::string steps_script(const Scenario& scenario) {
@@ -414,13 +272,14 @@ std::string steps_script(const Scenario& scenario) {
       continue;
     samples += calls_text(scenario, position, is_outage);
   }
+  const std::string set_up = calls_text(scenario, campaign::kSetUpCalls);
   if (!is_outage || !has_commands(samples))
-    return (samples.empty() ? "" : comment("The load also had requests such as these:") + samples) +
+    return set_up + (samples.empty() ? "" : comment("The load also had requests such as these:") + samples) +
            StepWriter(scenario).write();
-  return fmt::format(
-      "load() {{\n{}}}\nwhile sleep 0.1; do load; done > /dev/null 2>&1 &\nsleep 2\n{}"
-      "# These were served before the first fault:\nload\n",
-      samples, StepWriter(scenario).write());
+  return set_up + fmt::format(
+                      "load() {{\n{}}}\nwhile sleep 0.1; do load; done > /dev/null 2>&1 &\nsleep 2\n{}"
+                      "# These were served before the first fault:\nload\n",
+                      samples, StepWriter(scenario).write());
 }
 
 }  // namespace ordeal::reproduce

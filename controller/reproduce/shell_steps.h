@@ -1,5 +1,5 @@
 #pragma once
-// A run as shell commands for somebody without Ordeal. What no common tool can do is told in a comment. Pure.
+// The faults and the requests that show a violation, as shell commands and comments for a reader. Pure.
 
 #include "controller/reproduce/failed_run.h"
 #include "controller/systems/external/description.h"
@@ -16,13 +16,21 @@ struct Scenario {
   std::map<std::int64_t, Value> calls;  ///< as read_requests gives them
   std::size_t faults_max;               ///< the last ones are told, and those around the first request
 
-  /// Whether its nodes are processes that the steps can start in network namespaces.
+  /// Whether its nodes are processes that a script can start in network namespaces.
   [[nodiscard]] bool has_processes() const;
+  /// Whether its client, too, runs without Ordeal.
+  [[nodiscard]] bool has_script() const;
   [[nodiscard]] std::vector<const report::FaultRecord*> faults() const;
+  [[nodiscard]] std::string fault_words(const report::FaultRecord& fault) const;
+
+  // The placeholders, as the script has them. Each requires `system`.
+  [[nodiscard]] std::vector<NodeWords> nodes() const;
+  [[nodiscard]] Words options() const;
+  [[nodiscard]] Words words_of(NodeId node) const;
 };
 
-/// Starts the nodes and sets them up. Empty: that is left to the reader.
-[[nodiscard]] std::string start_script(const Scenario& scenario);
+/// Each line of the text as a comment of a shell.
+[[nodiscard]] std::string comment(std::string_view text, std::string_view indent = "");
 /// The faults and the requests that show the violation, in order of time.
 [[nodiscard]] std::string steps_script(const Scenario& scenario);
 

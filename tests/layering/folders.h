@@ -286,7 +286,7 @@ inline const std::vector<Folder> kFolders = {
     {"controller/reproduce",
      {"common", "os", "checkers", "nemesis/faults", "controller/plan", "controller/env/addresses.h",
       "controller/store", "controller/report", "controller/campaign", "controller/search",
-      "controller/systems", "controller/timeline"},
+      "controller/run/command_terms.h", "controller/systems", "controller/timeline"},
      {"fmt"},
      false},
     {"controller/shards",

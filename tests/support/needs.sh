@@ -25,7 +25,7 @@ needs_of() {
       ;;
     long)
       needs "${ORDEAL_DOCKER_PACKAGES[@]}" "${ORDEAL_SHOP_PACKAGES[@]}" "${ORDEAL_SSH_PACKAGES[@]}" "${ORDEAL_SYSTEM_PACKAGES[@]}" \
-        golang-go musl-tools python3-lmdb mmdebstrap
+        golang-go musl-tools python3-lmdb mmdebstrap strace
       needs_guest
       ;;
     docker) needs "${ORDEAL_DOCKER_PACKAGES[@]}" "${ORDEAL_SHOP_PACKAGES[@]}" ;;

@@ -304,8 +304,8 @@ class Faults(Guest):
         self.assertIn("store-server", self.ordeal(0, *command[1:], script="ps -e"))
         self.ordeal(0, "export", self.latest)
         self.assertEqual({file.name for file in (self.top / "racer-bug").iterdir()},
-                         {"issue.md", "plan.yaml", "report.html", "system"})
-        self.assertIn("sleep 5  # Until the cluster serves", (self.top / "racer-bug/issue.md").read_text())
+                         {"issue.md", "plan.yaml", "report.html", "reproduce.sh", "script", "system"})
+        self.assertIn("cannot repeat the guest's order", (self.top / "racer-bug/issue.md").read_text())
 
     def test_shrink_removes_a_fault_that_the_race_does_not_need(self):
         self.plan("1s", fault("100ms", "100ms", "pause", target="n1"), load={"concurrency": 4, "rate": 400})

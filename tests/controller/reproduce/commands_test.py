@@ -1,4 +1,5 @@
 """`ordeal shrink` and `ordeal export` on a small local server. The variable ORDEAL names the program."""
+import base64
 import json
 import os
 import re
@@ -7,6 +8,7 @@ import signal
 import subprocess
 import tempfile
 import unittest
+import zlib
 from pathlib import Path
 
 import test_main
@@ -43,6 +45,16 @@ FILES = {".env": "LICENCE=env-0815-quince\nTOY_TOKEN=declared-0815-quince\n",
 WRITE = ('curl -fsS -i -c jar -H "X-Api-Key: header-0815-quince" -b "sid=cookie-0815-quince" '
          '-H "X-Note: $TOY_TOKEN" "$URL" -d "$MARK"')
 KILL = {"at": "1s", "for": "300ms", "fault": "kill"}
+SCRIPT = {"reproduce.sh", "cluster.sh", "load.py", "symptoms.py", "load.json", "operations.jsonl"}
+RELEASE = Path(__file__).parents[2] / "compatibility/0.4/ba5029ff"
+
+
+def texts_in(folder):
+    """By the files' names. A search in the report would miss what it has compressed."""
+    files = {path.name: path.read_text() for path in folder.rglob("*") if path.is_file()}
+    packed = json.loads(re.search(r'"packed": ?("[^"]*")', files["report.html"])[1])
+    files["report.html"] += zlib.decompress(base64.b64decode(packed), -15).decode("latin-1")
+    return files
 
 
 class Toy(unittest.TestCase):
@@ -79,15 +91,21 @@ class Toy(unittest.TestCase):
 class Short(Toy):
     def test_an_export_has_no_secret_and_fails_elsewhere(self):
         self.run_toy()
-        said = self.ordeal(0, "export", "store/latest")
+        self.assertIn("must supply: The commands", self.ordeal(0, "export", "store/latest", "-o", "plain"))
+        for name, text in texts_in(self.top / "plain").items():
+            if name != "server.py":
+                self.assertEqual(re.findall("curl|stored with|started again|quince", text), [], name)
+        self.assertIn("add --with commands", self.ordeal(254, "export", "store/latest", "--verify"))
+        said = self.ordeal(0, "export", "store/latest", "--with=commands", "--with=logs", "--with=replies")
         for name in FILES:
             self.assertIn(f"must supply: system/{name}, which was left out", said)
         self.assertIn("must supply: The secret option token", said)
-        files = {path.name: path.read_text() for path in (self.top / "toy-bug").rglob("*") if path.is_file()}
-        self.assertEqual(set(files), {"issue.md", "report.html", "plan.yaml", "system.yaml", "server.py"})
+        files = texts_in(self.top / "toy-bug")
+        self.assertEqual(set(files) ^ SCRIPT,
+                         {"issue.md", "report.html", "plan.yaml", "system.yaml", "server.py"})
         for name, text in files.items():
             self.assertEqual(re.findall(rf"\w+-0815-quince|issued-4711|{self.top}", text), [], name)
-        for text in ["stored with", "X-Api-Key", "kill -KILL", "read_mark m", "started again", "one run"]:
+        for text in ["stored with", "X-Api-Key", "kill_nodes", "read_mark m", "started again", "one run"]:
             self.assertIn(text, files["issue.md"])
         self.assertIn("exists already", self.ordeal(254, "export", "store/latest"))
         original = (self.top / "toy").rename(self.top / "old")
@@ -127,6 +145,84 @@ class Short(Toy):
         self.assertIn("--shrink FILE", self.ordeal(254, "shrink", next(simulated.glob("2*"))))
 
 
+class Stored(Toy):
+    """Changed copies of a stored run, which need no cluster."""
+
+    def setUp(self):
+        super().setUp()
+        self.run_folder = shutil.copytree(RELEASE / "store/forgetful/latest", self.top / "run",
+                                          ignore=shutil.ignore_patterns("shrunk"))
+
+    def export(self, expected, *flags):
+        shutil.rmtree(self.top / "out", ignore_errors=True)
+        return self.ordeal(expected, "export", "run", "--system", "run/system", "-o", "out", *flags)
+
+    def change(self, name, **members):
+        file = self.run_folder / name
+        file.write_text(json.dumps({**json.loads(file.read_text()), **members}))
+
+    def append(self, name, text):
+        (self.run_folder / name).parent.mkdir(exist_ok=True)
+        with open(self.run_folder / name, "a") as file:
+            file.write(text)
+
+    def leaks(self, *kinds):
+        self.export(0, *(f"--with={kind}" for kind in kinds))
+        return set(re.findall(r"quince-(\w+)", " ".join(texts_in(self.top / "out").values())))
+
+    def test_each_private_text_needs_its_own_flag(self):
+        for name in "system/notes.txt", "system/deploy.sh", "system/old/wire.py":
+            self.append(name, "a quince-file")
+        self.append("control/history.jsonl", "quince-never")
+        self.append("system/system.yaml", "# quince-comment\n")
+        self.append("system/client.py", 'PASSWORD = "quince-literal"\n')
+        self.append("requests.jsonl", '{"index": -1, "calls": [{"command": "login quince-setup"}]}\n')
+        history = self.run_folder / "history.jsonl"
+        history.write_text(history.read_text().replace("connection refused", "no quince-error "))
+        self.change("verdict.json", log_lines=[{"node": "n1", "text": "quince-log"}],
+                    unchecked=[{"code": "steps", "text": "quince-quote"}])
+        self.assertEqual(self.leaks(), set())
+        self.assertTrue((self.top / "out/system/wire.py").exists())
+        self.assertEqual(self.leaks("files"), {"file"})
+        self.assertEqual(self.leaks("commands"), {"comment", "setup"})
+        self.assertEqual(self.leaks("logs"), {"log"})
+        self.assertEqual(self.leaks("replies"), {"error"})
+        self.assertEqual(self.leaks("logs", "replies"), {"log", "error", "quote"})
+
+    def test_rows_need_their_flag(self):
+        example = {"mark": "m1", "state": "lost", "counts": {"users": 1}, "rows": {"users": ["quince-row"]}}
+        findings = json.loads((self.run_folder / "verdict.json").read_text())["findings"]
+        self.change("verdict.json", findings=[*findings, {**findings[0], "checker": "footprints",
+                                                          "details": {"examples": [example]}}])
+        self.assertEqual(self.leaks("logs", "replies"), set())
+        self.assertEqual(self.leaks("rows"), {"row"})
+
+    def test_the_text_names_the_write_the_guarantee_and_only_blamed_faults(self):
+        self.export(0)
+        text = (self.top / "out/issue.md").read_text()
+        self.assertRegex(text, r"^# notebook: lost write after kill\n\n> ..The script has not been tried")
+        self.assertRegex(text, r"add \d+. THIS IS THE WRITE")
+        self.assertIn("an acknowledged write is never lost", text)
+        rounds = json.loads((self.run_folder / "verdict.json").read_text())["rounds"]
+        self.change("verdict.json",
+                    rounds=[{**each, "outcome": "passed", "anomalies": []} for each in rounds])
+        self.export(0)
+        self.assertRegex((self.top / "out/issue.md").read_text(), r"^# notebook: lost write\n")
+
+    def test_real_deployments_are_not_verified(self):
+        for members in [{"environment": "ssh"}, {"environment": "k8s"}, {"repeat": ["--attach", "shop"]},
+                        {"components": [{"name": "web", "nodes": ["n1"], "entry": True}]}]:
+            self.change("run.json", **{"environment": "local", "repeat": [], **members})
+            self.assertIn("act on a real deployment", self.export(254, "--verify"))
+            self.assertFalse((self.top / "out").exists())
+
+    def test_a_file_that_is_too_large_is_refused_by_name(self):
+        os.truncate(self.run_folder / "system/wire.py", 3 << 30)
+        self.assertIn("wire.py is larger than 128 MiB", self.export(254))
+        self.append("vm.json", '{"format": 1, "paths": [' + "0," * 4_000_000 + "0]}")
+        self.assertIn("vm.json is too large", self.ordeal(254, "replay", "run"))
+
+
 class Long(Toy):
     def test_shrinking_survives_a_stop_and_ends_with_one_fault(self):
         pause = {"for": "200ms", "fault": "pause"}
@@ -152,23 +248,10 @@ class Long(Toy):
         info.write_text(json.dumps({**run, "repeat": [*run["repeat"], "--attach", "shop"]}))
         self.assertIn("this run was attached", self.ordeal(254, "shrink", "store/latest"))
 
-    def test_the_text_alone_shows_the_loss(self):
-        if os.geteuid() != 0:
-            self.skipTest("the steps need root")
-        self.run_toy(write='curl -fsS "$URL" -d "$MARK" -o /dev/null')
-        self.ordeal(0, "export", "store/latest")
-        text = (self.top / "toy-bug/issue.md").read_text()
-        script = "".join(re.findall(r"(?s)```sh\n(.*?)```", text))
-        # The script leaves its folder for its reader.
-        script = script.replace("-p /var/tmp", f"-p {self.top}")
-        unshare = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
-        # As a child, it is not the first process of its namespace.
-        pasted = subprocess.run([*unshare, "bash", "-c", 'bash -c "$0"; exit', script], capture_output=True)
-        self.assertEqual((pasted.returncode, list(self.top.glob("tmp*"))), (1, []))
-        done = subprocess.run([*unshare, "bash", "-c", script], cwd=self.top / "toy-bug", capture_output=True,
-                              text=True)
-        self.assertEqual((done.returncode, done.stdout, done.stderr.count("curl")), (0, "", 0), text)
-        self.assertRegex(next(self.top.glob("tmp*/n1.log")).read_text(), r"(?s)POST.*started again.*GET")
+    def test_the_script_shows_the_loss_of_a_command(self):
+        self.run_toy()
+        said = self.ordeal(0, "export", "store/latest", "--verify", "--with", "commands")
+        self.assertRegex(said, "the bug showed: the final read at n1 lacks.*the bug did not show")
 
 
 if __name__ == "__main__":

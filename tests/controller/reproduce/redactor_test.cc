@@ -21,7 +21,8 @@ TEST(Credentials, AreFoundByTheWordsAroundThem) {
         "GET /orders?access_token=quince0815&page=2", R"({"password": "quince0815"})",
         R"(-d "{\"client_secret\":\"quince0815\"}")", "DB_PASS=quince0815", "server --password quince0815",
         "mysql -uroot -pquince0815 shop", "redis-cli -h db -a quince0815", "AUTH quince0815",
-        "CREATE USER shop PASSWORD 'quince0815'"})
+        "curl -fsSu clerk:quince0815 x", "user[password]=quince0815", "redis-server --requirepass quince0815",
+        "https://quince0815@example.org/x", "CREATE USER shop PASSWORD 'quince0815'"})
     EXPECT_THAT(env::mask_credentials(text), Not(HasSubstr("quince0815"))) << text;
 }
 
@@ -47,6 +48,29 @@ TEST(Redactor, LeavesCommonWordsAndAmountsInPrograms) {
   redactor.learn_file("TOKEN_TTL=1000\nDB=connection\nDB_PASSWORD=swordfish\n", true);
   EXPECT_EQ(redactor.clean_file("create_connection(1000, 'swordfish')"),
             "create_connection(1000, 'REDACTED')");
+}
+
+TEST(Redactor, LeavesTheNameOfASecret) {
+  Redactor redactor("/run", {});
+  redactor.learn_file("secrets: [password]\n", false);
+  EXPECT_EQ(redactor.clean(std::string_view("user[password]=$WORD")), "user[password]=$WORD");
+}
+
+TEST(Redactor, MasksOnlyLiteralPasswordsOfAProgram) {
+  const std::string code = "token = read_token\nkey = 'register1'\npassword_encryption = 'scram-sha-256'\n";
+  Redactor redactor("/run", {});
+  redactor.learn_literals(code + "password = 'swordfish'", /*is_program=*/true);
+  EXPECT_EQ(redactor.clean_file(code + "login('swordfish')"), code + "login('REDACTED')");
+}
+
+TEST(Redactor, FindsATokenInAnySyntax) {
+  for (const char* text : {"masterauth quince0815", "get('API_TOKEN', 'quince0815')",
+                           "auth=('clerk', 'quince0815')", "<password>quince0815</password>",
+                           "GET /?key=quince0815", "https://example.org/hooks/quince0815quince0815"}) {
+    Redactor redactor("/run", {});
+    redactor.learn_literals(text, /*is_program=*/false);
+    EXPECT_THAT(redactor.clean_file(text), Not(HasSubstr("quince0815")));
+  }
 }
 
 TEST(Redactor, HidesThePathOfTheRunAlsoAfterAMove) {
