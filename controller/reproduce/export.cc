@@ -273,9 +273,8 @@ class Exporter {
     list(Private::kReplies, "The texts of replies and errors");
     if (!run_.info.components.empty()) list(Private::kRows, "The rows of databases");
     if (system_)
-      list(Private::kCommands, system_->commands
-                                   ? "The commands of system.yaml, and its comments"
-                                   : "The requests of the client's setup, and the comments of system.yaml");
+      list(Private::kCommands, system_->commands ? "The commands of system.yaml, and its comments"
+                                                 : "The comments of system.yaml");
     if (lacks_commands()) contents_.missing.emplace_back("The commands in system/system.yaml");
     std::size_t others = 0;
     for (const auto& [to, file] : files_) {
@@ -469,9 +468,7 @@ class Exporter {
   [[nodiscard]] std::map<std::int64_t, Value> public_calls() const {
     std::map<std::int64_t, Value> kept;
     for (auto [position, calls] : calls_) {
-      // A setup often logs in.
-      const bool is_private = position == campaign::kSetUpCalls ? !with_.contains(Private::kCommands)
-                                                                : lacks_commands() || lacks_values();
+      const bool is_private = lacks_commands() || lacks_values();
       if (is_private || calls.as_list() == nullptr) continue;
       for (Value& call : *calls.as_list()) {
         if (!with_.contains(Private::kReplies)) set_detail(call, "reply", "");

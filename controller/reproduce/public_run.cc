@@ -68,7 +68,8 @@ class PublicRun {
       if (!has_rows_) value = Value::Map();
     } else if (const std::string* text = value.as_string()) {
       const bool is_allowed = own.contains(member) || parse_node_name(*text) != kNoNode || has_quotes() ||
-                              (has_logs_ && member == "output") || (has_replies_ && member == "told");
+                              (has_logs_ && member == "output") ||
+                              (has_replies_ && (member == "told" || member == "reply"));
       if (!is_allowed && !text->empty()) value = kLeftOut;
     } else if (Value::List* list = value.as_list()) {
       for (Value& item : *list) reduce_record(item, member);
@@ -140,7 +141,7 @@ class PublicRun {
     for (Finding& finding : verdict.findings) reduce_finding(finding);
     if (!has_logs_) verdict.log_lines.clear();
     if (has_quotes()) return;
-    verdict.vacuous.clear();
+    for (VacuousReason& reason : verdict.vacuous) reason.text = reason.code;
     for (Unchecked& entry : verdict.unchecked) entry.text = entry.code;
     for (report::RoundResult& round : verdict.rounds) round.why.clear();
     if (keeps_sentences(verdict.headline.checker)) return;

@@ -37,13 +37,14 @@ std::vector<std::string_view> tokens_in(std::string_view line, bool is_program) 
   constexpr std::size_t kUrlTokenBytes = 16;
   std::vector<std::string_view> tokens;
   int expected = 0;
-  const std::size_t url = line.find("://");
+  std::size_t url_end = 0;
   for (const std::string_view word : split_at(line, " \t\"'\\=:,;()[]{}<>/?&@")) {
     if (word.empty()) continue;
     const auto at = static_cast<std::size_t>(word.data() - line.data());
     const char before = at == 0 ? ' ' : line[at - 1];
     const bool is_literal = !is_program || before == '"' || before == '\'';
-    const bool is_in_url = word.size() >= kUrlTokenBytes && at > url && at < line.find_first_of(" \"'", url);
+    if (at >= url_end && line.substr(0, at).ends_with("://")) url_end = line.find_first_of(" \"'", at);
+    const bool is_in_url = word.size() >= kUrlTokenBytes && at < url_end;
     // Not a file, a host, a variable, or a method such as scram-sha-256.
     const bool is_name = word.find_first_of(".$") != std::string_view::npos || word.starts_with("scram-") ||
                          ends_as_credential(word);

@@ -61,7 +61,8 @@ Result<Showing> try_script(const Script& script, const fs::path& folder, bool wi
 Status check_verifiable(const FailedRun& run) {
   const std::string& environment = run.info.environment;
   std::string real;
-  if (environment == "ssh" || environment == "k8s") real = "a run with --env " + environment;
+  static const std::set<std::string> on_this_machine = {"docker", "local", "pipes", "sim", "vm"};
+  if (!on_this_machine.contains(environment)) real = "a run with --env " + terminal_text(environment);
   if (!run.info.components.empty()) real = "an application";
   if (run.is_attached()) real = "an attached run";
   if (!real.empty())

@@ -37,6 +37,7 @@ class Client:
 
     def __init__(self, number: int) -> None:
         self.number = number
+        self.failures = 0
         self.program: subprocess.Popen[bytes] | None = None
 
     def ask(self, op: Op, timeout: float = TIMEOUT) -> Op:
@@ -53,6 +54,7 @@ class Client:
 
     def perform(self, request: Op, timeout: float) -> Op:
         if self.program is None:
+            timeout += SETTINGS["start_ms"] / 1000  # Many programs may start at once.
             self.program = subprocess.Popen(SETTINGS["client"], cwd="system", env=ENVIRONMENT,
                                             stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         assert self.program.stdin and self.program.stdout
@@ -64,6 +66,7 @@ class Client:
         except (OSError, ValueError, TypeError) as error:
             self.program.kill()
             self.program = None
+            self.failures += 1
             return {"type": "info", "error": f"the client program failed: {error}"}
 
 
@@ -220,19 +223,29 @@ def read_finally(client: Client, check: Callable[[list[Op]], str]) -> str:
     return end(CANNOT_TELL, unread) if found == unread else found
 
 
+def look_for_outage(client: Client, baseline: list[Op], is_total: bool) -> str:
+    if not baseline:
+        end(CANNOT_TELL, "cannot tell, because nothing was served before the first fault")
+    samples = {(op["f"], op["node"]): {name: op[name] for name in ("f", "key", "value")} for op in baseline}
+
+    def problem() -> str:
+        client.failures = 0
+        after = [client.ask({**op, "node": node}) for op in samples.values() for node in SETTINGS["serving"]]
+        return symptoms.outage(baseline, after, is_total)
+
+    found = lasting(problem, SETTINGS["recovery_ms"])
+    if found and client.failures:
+        end(CANNOT_TELL, "cannot tell, because the client program failed")
+    return found
+
+
 def look(client: Client, baseline: list[Op]) -> str:
     symptom = SETTINGS["symptom"]
     if symptom == "crash":
         lasting(lambda: "" if symptoms.crash(SETTINGS["exit_code"]) else "no crash yet", 3000)
         return symptoms.crash(SETTINGS["exit_code"])
     if symptom in ("outage", "partial-outage"):
-        if not baseline:
-            end(CANNOT_TELL, "cannot tell, because nothing was served before the first fault")
-        samples = {(op["f"], op["node"]): {name: op[name] for name in ("f", "key", "value", "node")}
-                   for op in baseline}.values()
-        return lasting(lambda: symptoms.outage(baseline, [client.ask({**op, "node": node}) for op in samples
-                                                          for node in SETTINGS["serving"]],
-                                               symptom == "outage"), SETTINGS["recovery_ms"])
+        return look_for_outage(client, baseline, is_total=symptom == "outage")
     if symptom == "repeated-id":
         return symptoms.repeated_id(history)
     if symptom not in symptoms.OF_DATA:

@@ -327,16 +327,9 @@ TEST(SetFull, NamesTheUnexpectedAndTheDuplicated) {
   const Finding finding = check_set(history);
   EXPECT_EQ(figure(finding, "unexpected"), 2);
   EXPECT_EQ(figure(finding, "duplicated"), 1);
-}
-
-TEST(SetFull, TheWitnessOfADuplicateHasItsAddition) {
-  HistoryBuilder history;
-  does(history, 0, "add", 7, 7);
-  does(history, 1, "read", {}, list({7, 7}));
-  const std::vector<WitnessStep> steps = check_set(history).witnesses.at(0).stuck;
-  ASSERT_EQ(steps.size(), 2U);
-  EXPECT_EQ(steps[1].invoke, 0U);
-  EXPECT_TRUE(steps[1].bystander);
+  const auto duplicate = std::ranges::find(finding.witnesses, "duplicated", &Witness::anomaly);
+  ASSERT_NE(duplicate, finding.witnesses.end());
+  EXPECT_EQ(duplicate->stuck.at(1).invoke, 2U) << "the witness has the addition";
 }
 
 TEST(SetFull, WithoutAReadAfterwardsNothingIsKnown) {

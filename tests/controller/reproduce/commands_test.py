@@ -176,7 +176,7 @@ class Stored(Toy):
         self.append("control/history.jsonl", "quince-never")
         self.append("system/system.yaml", "# quince-comment\n")
         self.append("system/client.py", 'PASSWORD = "quince-literal"\n')
-        self.append("requests.jsonl", '{"index": -1, "calls": [{"command": "login quince-setup"}]}\n')
+        self.append("requests.jsonl", '{"index": -1, "calls": [{"reply": "a quince-body"}]}\n')
         history = self.run_folder / "history.jsonl"
         history.write_text(history.read_text().replace("connection refused", "no quince-error "))
         self.change("verdict.json", log_lines=[{"node": "n1", "text": "quince-log"}],
@@ -184,10 +184,10 @@ class Stored(Toy):
         self.assertEqual(self.leaks(), set())
         self.assertTrue((self.top / "out/system/wire.py").exists())
         self.assertEqual(self.leaks("files"), {"file"})
-        self.assertEqual(self.leaks("commands"), {"comment", "setup"})
+        self.assertEqual(self.leaks("commands"), {"comment"})
         self.assertEqual(self.leaks("logs"), {"log"})
-        self.assertEqual(self.leaks("replies"), {"error"})
-        self.assertEqual(self.leaks("logs", "replies"), {"log", "error", "quote"})
+        self.assertEqual(self.leaks("replies"), {"error", "body"})
+        self.assertEqual(self.leaks("logs", "replies"), {"log", "error", "body", "quote"})
 
     def test_rows_need_their_flag(self):
         example = {"mark": "m1", "state": "lost", "counts": {"users": 1}, "rows": {"users": ["quince-row"]}}

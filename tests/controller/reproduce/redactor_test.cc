@@ -64,9 +64,10 @@ TEST(Redactor, MasksOnlyLiteralPasswordsOfAProgram) {
 }
 
 TEST(Redactor, FindsATokenInAnySyntax) {
-  for (const char* text : {"masterauth quince0815", "get('API_TOKEN', 'quince0815')",
-                           "auth=('clerk', 'quince0815')", "<password>quince0815</password>",
-                           "GET /?key=quince0815", "https://example.org/hooks/quince0815quince0815"}) {
+  for (const char* text :
+       {"masterauth quince0815", "get('API_TOKEN', 'quince0815')", "auth=('clerk', 'quince0815')",
+        "<password>quince0815</password>", "GET /?key=quince0815",
+        "http://db https://example.org/hooks/quince0815quince0815"}) {
     Redactor redactor("/run", {});
     redactor.learn_literals(text, /*is_program=*/false);
     EXPECT_THAT(redactor.clean_file(text), Not(HasSubstr("quince0815")));
