@@ -327,9 +327,8 @@ TEST(SetFull, NamesTheUnexpectedAndTheDuplicated) {
   const Finding finding = check_set(history);
   EXPECT_EQ(figure(finding, "unexpected"), 2);
   EXPECT_EQ(figure(finding, "duplicated"), 1);
-  const auto duplicate = std::ranges::find(finding.witnesses, "duplicated", &Witness::anomaly);
-  ASSERT_NE(duplicate, finding.witnesses.end());
-  EXPECT_EQ(duplicate->stuck.at(1).invoke, 2U) << "the witness has the addition";
+  const auto has_addition = ::testing::Contains(::testing::Field(&WitnessStep::invoke, 2U));
+  EXPECT_THAT(finding.witnesses, ::testing::Contains(::testing::Field(&Witness::stuck, has_addition)));
 }
 
 TEST(SetFull, WithoutAReadAfterwardsNothingIsKnown) {

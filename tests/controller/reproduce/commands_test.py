@@ -236,7 +236,7 @@ class Long(Toy):
         self.assertNotIn("run 1:", said)
         self.assertIn("this runs the programs in", said)
         self.assertRegex(said, r"has 1 fault.* fails in 2 of 2 runs. Without its last fault, .* 0 of 1")
-        self.ordeal(0, "export", "store/latest")
+        self.ordeal(0, "export", "store/latest", "--with", "commands")
         self.assertIn("fails in 2 of 2", (self.top / "toy-bug/issue.md").read_text())
         self.assertNotIn("pause", (self.top / "toy-bug/plan.yaml").read_text())
         self.ordeal(1, "run", "--plan", "toy-bug/plan.yaml")
