@@ -327,6 +327,8 @@ TEST(SetFull, NamesTheUnexpectedAndTheDuplicated) {
   const Finding finding = check_set(history);
   EXPECT_EQ(figure(finding, "unexpected"), 2);
   EXPECT_EQ(figure(finding, "duplicated"), 1);
+  const auto has_addition = ::testing::Contains(::testing::Field(&WitnessStep::invoke, 2U));
+  EXPECT_THAT(finding.witnesses, ::testing::Contains(::testing::Field(&Witness::stuck, has_addition)));
 }
 
 TEST(SetFull, WithoutAReadAfterwardsNothingIsKnown) {
