@@ -77,8 +77,7 @@ std::optional<Finding> judge_assertions(const AssertionsSeen& seen) {
   if (!seen.damaged.empty())
     finding.unchecked.push_back(
         {"assertions-damaged",
-         fmt::format("damaged lines among the assertions of {}. A kill can cut a line, and processes that "
-                     "start at the same moment can write over each other",
+         fmt::format("damaged lines among the assertions of {}. A kill can cut a line",
                      terminal_text(first_names({seen.damaged.begin(), seen.damaged.end()})))});
   if (!seen.breaches.empty()) {
     finding.verdict = Verdict::kInvalid;

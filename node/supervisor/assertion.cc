@@ -33,6 +33,40 @@ std::string short_text_at(const boost::json::value& line, const std::string& pat
   return std::string(text->data(), end) + "...";
 }
 
+/// The comma or bracket that ends the value, or the member, that begins at `from`. npos: the text ends first.
+std::size_t end_of_value(std::string_view text, std::size_t from) {
+  std::size_t depth = 0;
+  bool is_quoted = false;
+  for (std::size_t at = from; at < text.size(); ++at) {
+    const char letter = text[at];
+    if (letter == '\\') ++at;
+    if (letter == '"') is_quoted = !is_quoted;
+    if (is_quoted) continue;
+    const bool closes = letter == '}' || letter == ']';
+    if (depth == 0 && (closes || letter == ',')) return at;
+    if (closes) --depth;
+    if (letter == '{' || letter == '[') ++depth;
+  }
+  return std::string_view::npos;
+}
+
+/// Leaves out a last member that is cut, and the details. Those are the user's, and may be deep or have a
+/// NaN.
+boost::json::value parse_members(const std::string& text) {
+  boost::json::object members;
+  for (std::size_t at = text.find('{', 1); at != std::string::npos && text[at] != '}';) {
+    const std::size_t end = end_of_value(text, at + 1);
+    const std::string member = text.substr(at + 1, end - at - 1);
+    at = end;
+    if (member.find("\"details\"") == member.find_first_not_of(' ')) continue;
+    const boost::json::value parsed = parse_leniently("{" + member + "}");
+    // A mixture of two lines could look like a broken assertion.
+    if (parsed.is_null() && end != std::string::npos) return nullptr;
+    if (parsed.is_object()) members.insert(parsed.get_object().begin(), parsed.get_object().end());
+  }
+  return boost::json::object{{"antithesis_assert", std::move(members)}};
+}
+
 }  // namespace
 
 AssertionLine read_assertion(std::string_view line) {
@@ -44,8 +78,7 @@ AssertionLine read_assertion(std::string_view line) {
   }
   const std::string text = "{" + std::string(line.substr(key));
   boost::json::value parsed = parse_leniently(text);
-  // Details are the user's, and need not be JSON: Python writes NaN. It writes them last.
-  if (parsed.is_null()) parsed = parse_leniently(text.substr(0, text.find("\"details\"")) + "\"\":0}}");
+  if (parsed.is_null()) parsed = parse_members(text);
   Assertion read;
   read.type = short_text_at(parsed, "assert_type");
   if (read.type != "always" && read.type != "sometimes" && read.type != "reachability") return {{}, true};
@@ -64,6 +97,15 @@ AssertionLine read_assertion(std::string_view line) {
   if (read.is_broken() && !details.is_null()) read.details = boost::json::serialize(details);
   if (read.details == "{}" || read.details.size() > kAssertionDetailsMax) read.details.clear();
   return {read};
+}
+
+std::string damage_record(std::string_view line, bool has_newline) {
+  const bool is_open = end_of_value(std::string(line) + ",", 0) == std::string_view::npos;
+  if (is_open && !has_newline) return std::string(kAssertionRecord) + "damaged";
+  return std::string(kUnreadRecord) +
+         "a line is not in the SDKs' format. If processes start at the same moment, let each append its "
+         "process ID to " +
+         kAssertionVariable;
 }
 
 std::string print_assertion(const Assertion& assertion) {

@@ -47,6 +47,10 @@ struct AssertionLine {
 /// Long texts are cut.
 [[nodiscard]] AssertionLine read_assertion(std::string_view line);
 
+/// The record for a damaged line. It may hide a broken assertion, so it counts as unread, unless it breaks
+/// off at the end of its file as after a kill.
+[[nodiscard]] std::string damage_record(std::string_view line, bool has_newline);
+
 /// In the SDKs' format.
 [[nodiscard]] std::string print_assertion(const Assertion& assertion);
 

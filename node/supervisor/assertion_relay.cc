@@ -108,10 +108,11 @@ void AssertionRelay::read_file(const std::string& name, File& file, bool has_end
     say_unread("more than " + std::to_string(kBacklogMebibytesMax) + " MiB came at once. Write fewer events");
     file.offset = file.size;
   }
-  const std::string bytes = read_bytes(input.get(), file.offset, file.size) + (has_ended ? "\n" : "");
+  const std::string bytes = read_bytes(input.get(), file.offset, file.size);
   std::size_t begin = 0;
   for (std::size_t end = 0; (end = bytes.find('\n', begin)) != std::string::npos; begin = end + 1)
-    repeat(file, std::string_view(bytes).substr(begin, end - begin));
+    repeat(file, std::string_view(bytes).substr(begin, end - begin), /*has_newline=*/true);
+  if (has_ended) return repeat(file, std::string_view(bytes).substr(begin), /*has_newline=*/false);
   file.offset += static_cast<std::int64_t>(begin);
   file.hash = hash();
   if (file.offset <= kRereadBytesMax) return;
@@ -121,9 +122,12 @@ void AssertionRelay::read_file(const std::string& name, File& file, bool has_end
     static_cast<void>(fallocate(output.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, file.offset));
 }
 
-void AssertionRelay::repeat(const File& file, std::string_view line) {
+void AssertionRelay::repeat(const File& file, std::string_view line, bool has_newline) {
   const AssertionLine read = read_assertion(line);
-  if (read.is_damaged) say_once("damaged", std::string(kAssertionRecord) + "damaged");
+  if (read.is_damaged) {
+    const std::string record = damage_record(line, has_newline);
+    say_once(record, record);
+  }
   if (!read.assertion) return;
   const Assertion& assertion = *read.assertion;
   // Each start may break it anew, in another round.

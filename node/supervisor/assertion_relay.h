@@ -39,7 +39,7 @@ class AssertionRelay {
 
   void take_new_files();
   void read_file(const std::string& name, File& file, bool has_ended);
-  void repeat(const File& file, std::string_view line);
+  void repeat(const File& file, std::string_view line, bool has_newline);
   void say_once(const std::string& key, const std::string& record);
   void say_unread(const std::string& why);
 

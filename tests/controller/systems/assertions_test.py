@@ -73,10 +73,15 @@ say("reachability", "repairs", True, hit=False)
 say("sometimes", "retries", False)
 say("sometimes", "waits", False)
 say("sometimes", "waits", True)
-print('{"antithesis_assert": {"hit": tr', file=file)""", node={"forbidden_lines": ["panic"]})
+print('{"antithesis_assert": {"hit": tr', end="", file=file, flush=True)""",
+                              node={"forbidden_lines": ["panic"]})
         self.finish(self.start_run(), 0, "damaged lines among the assertions of n1")
         self.assertEqual(self.finding()["details"]["not_reached"],
                          ['"repairs" at bank.py:7', '"retries" at bank.py:7'])
+
+    def test_a_whole_line_that_cannot_be_read_is_not_valid(self):
+        self.describe_program('open_file()\nsay("always", "holds", "no")')
+        self.finish(self.start_run(), 2, "assertions of n1 were not read, because a line")
 
     def test_a_huge_file_is_not_valid(self):
         self.describe_program("open_file()\nfile.truncate(1 << 36)")
