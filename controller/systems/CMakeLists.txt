@@ -25,7 +25,7 @@ ordeal_library(systems
                ordeal::os_json ordeal::workloads ordeal::yaml Boost::json)
 
 ordeal_library(command_client
-  HEADERS commands/command_client.h commands/command_shell.h commands/databases.h commands/database_access.h commands/sql.h
-  SOURCES commands/command_client.cc commands/command_shell.cc commands/databases.cc commands/database_access.cc commands/sql.cc
+  HEADERS commands/command_assertions.h commands/command_client.h commands/command_shell.h commands/databases.h commands/database_access.h commands/sql.h
+  SOURCES commands/command_assertions.cc commands/command_client.cc commands/command_shell.cc commands/databases.cc commands/database_access.cc commands/sql.cc
   DEPS ordeal::systems
-  PRIVATE_DEPS ordeal::formats)
+  PRIVATE_DEPS ordeal::formats ordeal::supervisor_assertion Boost::json)

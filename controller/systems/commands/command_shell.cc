@@ -5,13 +5,12 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
-#include "node/supervisor/assertion.h"
+#include "controller/systems/commands/command_assertions.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include <cstdlib>
@@ -21,21 +20,6 @@ namespace ordeal::commands {
 namespace {
 
 constexpr std::uint64_t kCommandBytesMax = std::uint64_t{64} << 20U;
-constexpr std::uint64_t kAssertionBytesMax = std::uint64_t{8} << 20U;
-
-/// An SDK may empty its file when it starts, so each command has its own.
-void collect_assertions(const std::string& from, const std::filesystem::path& to) {
-  const Result<std::string> read = os::read_file(from, kAssertionBytesMax);
-  ::unlink(from.c_str());
-  if (read.ok() ? read->empty() : read.error().code == ErrorCode::kNotFound) return;
-  std::string lines = read.ok() ? *read
-                                : fmt::format("{}a command wrote more than {} MiB of them",
-                                              supervisor::kUnreadRecord, kAssertionBytesMax >> 20U);
-  if (!lines.ends_with('\n')) lines += '\n';
-  static_cast<void>(os::make_folder(to.parent_path()).ok());  // Ignored: the write then fails.
-  const os::Fd file(::open(to.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-  if (os::write_all(file.get(), lines) != 0) fmt::print(stderr, "cannot write {}\n", to.string());
-}
 
 /// The small files at the top of a folder, where a login keeps its cookies or its token.
 std::map<std::filesystem::path, std::string> small_files(const std::string& folder) {
@@ -141,22 +125,24 @@ CommandResult CommandShell::run(const std::string& name, std::string mark, Monot
     Rng rng(static_cast<std::uint64_t>(os::now().wall.ns()) * 31 + static_cast<std::uint64_t>(::getpid()));
     mark = fmt::format("px{:012x}", rng.below(std::uint64_t{1} << 48U));
   }
-  const std::string assertions = fmt::format("{}/assertions-{}.jsonl", settings_.scratch, ::getpid());
+  CommandAssertions assertions(fmt::format("{}/assertions-{}", settings_.scratch, ::getpid()));
   env::BatchProgram program{settings_.lines.at(name), settings_.folder, variables()};
   program.environment.push_back("MARK=" + mark);
-  program.environment.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + assertions);
+  program.environment.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + assertions.file());
   // Test runners report on standard output, which is dropped when a program fails.
   if (name == kTestCommand)
     program.command.insert(program.command.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});
   const auto before =
       name == "setup" ? small_files(settings_.folder) : std::map<std::filesystem::path, std::string>();
-  CommandResult result{env::run_batch_program(program, "", kCommandBytesMax,
-                                              [deadline] { return os::monotonic_now() >= deadline; })};
+  CommandResult result{env::run_batch_program(program, "", kCommandBytesMax, [&] {
+    assertions.follow();
+    return os::monotonic_now() >= deadline;
+  })};
   result.command = command_text(settings_.lines.at(name),
                                 std::span(program.environment).subspan(settings_.secrets.size()));
   result.is_bounded = result.ok() || result.batch.bad_exit_code || result.batch.is_missing;
   if (!result.ok()) restore(before);
-  collect_assertions(assertions, settings_.assertions);
+  assertions.collect(settings_.assertions);
   return result;
 }
 

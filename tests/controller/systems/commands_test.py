@@ -72,6 +72,15 @@ class Commands(unittest.TestCase):
 
 
 class Short(Commands):
+    def test_no_program_of_a_command_empties_the_assertions_of_another(self):
+        broken = {"antithesis_assert": {"id": "paid", "message": "paid", "assert_type": "always", "hit": True,
+                                        "must_hit": True, "condition": False, "display_type": "Always"}}
+        (self.top / "toy/lines").write_text(json.dumps(broken) + '\n{"antithesis_assert": 1}\n{"antith\n')
+        (self.top / "toy/suite").write_text("""mkdir once || exit 0
+while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done < lines""")
+        self.run_toy(1, {"test": READ + " && sh suite"}, 'broke "paid"', "damaged lines")
+        self.assertEqual(self.stored("nodes/commands/assertions.jsonl").count("assertions unread"), 1)
+
     def test_commands_share_a_private_folder_and_get_only_declared_variables(self):
         (self.top / "beside").touch()
         commands = {"setup": 'test -e ../beside; test -z "$UNDECLARED"; echo "cookie-$TOY_TOKEN" > jar',
@@ -176,12 +185,6 @@ class Long(Commands):
                      start_timeout="4s")
         self.run_toy(254, {"write": 'curl -fsS "$URL/absent"', "read": READ}, "returned error: 404",
                      start_timeout="4s")
-
-    def test_an_assertion_of_a_command_counts(self):
-        broken = {"antithesis_assert": {"id": "paid", "message": "paid", "assert_type": "always", "hit": True,
-                                        "must_hit": True, "condition": False, "display_type": "Always"}}
-        (self.top / "toy/broken").write_text(json.dumps(broken))
-        self.run_toy(1, {"test": 'cat broken > "$ANTITHESIS_SDK_LOCAL_OUTPUT"'}, '"paid"')
 
     def test_a_test_may_fail_during_a_fault(self):
         self.run_toy(0, {"test": 'curl -fsS "$URL/check"'}, "also in the end", events=LONG_KILL)
