@@ -41,6 +41,8 @@ struct KillFault {
   bool clean = false;        ///< SIGTERM first, and the grace period to obey
   bool deletes_pod = false;  ///< instead of a signal, Kubernetes deletes the node's pod and makes another
   std::optional<Duration> declared_grace = {};  ///< by the system
+  /// Once the node has stopped, the bytes of its failed syncs leave the page cache. Requires: `clean`.
+  bool drops_failed_syncs = false;
 
   static constexpr Duration kDefaultGrace = seconds(10);
   /// Below the time that the run loop waits for a fault.

@@ -21,6 +21,7 @@ void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime 
   KillFault kill{.nodes = std::move(nodes), .clean = why == Restart::kToReadDisk};
   if (kill.clean) {
     set_grace(kill);
+    kill.drops_failed_syncs = true;
     output.notes.push_back("restarting " + name_nodes(kill.nodes) +
                            ", to read what the disk fault left on its disk");
   }

@@ -59,9 +59,9 @@ std::vector<NodeId> nodes_in_steps(const FaultSpec& spec) {
   return traits_of(spec).layer == FaultLayer::kCommands ? nodes_down(spec) : std::vector<NodeId>();
 }
 
-/// Whether the node's agent has counted nothing of this name by the time of the heal.
-bool total_is_zero(const EnvironmentResult& heal, NodeId node, const char* counter) {
-  return heal.measured.member("totals").member(node_name(node)).member(counter) == Value(0);
+/// What the node's agent has counted under this name by the time of the heal.
+Value total_at_heal(const EnvironmentResult& heal, NodeId node, const char* counter) {
+  return heal.measured.member("totals").member(node_name(node)).member(counter);
 }
 
 }  // namespace
@@ -356,11 +356,15 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   const DiskFault* damage = as_damage(fault.spec);
   const bool is_permanent = std::ranges::count(system_.permanent_faults, fault.due.request.fault) > 0;
   for (const NodeId node : fault.verified ? nodes_concerned(fault.spec) : std::vector<NodeId>()) {
-    if (total_is_zero(result, node, "obeyed"))
+    if (total_at_heal(result, node, "obeyed") == Value(0))
       output.notes.push_back(node_name(node) + " did not stop within its grace period, and was killed");
+    if (const Value bytes = total_at_heal(result, node, "dropped_bytes");
+        !bytes.is_nil() && bytes != Value(0))
+      output.notes.push_back(
+          fmt::format("{} lost {} bytes whose sync had failed", node_name(node), to_text(bytes)));
     const bool is_damaged = damage != nullptr && damage->lasting;
     // A node that runs with a new file has nothing left to refuse.
-    if (is_damaged && total_is_zero(result, node, "still_flipped") && !crashed_.contains(node)) {
+    if (is_damaged && total_at_heal(result, node, "still_flipped") == Value(0) && !crashed_.contains(node)) {
       if (--damaged_.at(node) == 0) damaged_.erase(node);
     } else if (is_damaged || is_permanent) {
       changed_for_good_.push_back(node);

@@ -33,6 +33,10 @@ class PowerLoss {
   void note_end();
   /// Gives the fault's counters. Requires: the node's processes are dead.
   [[nodiscard]] Result<boost::json::object> strike(PowerShape shape, const Rng& rng) const;
+  /// Takes only the bytes of failed syncs, and returns their number. Requires: the node's processes are dead.
+  [[nodiscard]] Result<std::uint64_t> drop_failed_syncs() const {
+    return calls_->with_changes([](UnsyncedChanges& changes) { return changes.lose_dropped(); });
+  }
   /// Completes a strike that broke off. The node must not start before this has succeeded.
   [[nodiscard]] Status restore() const { return disk_ ? disk_->restore() : Status(); }
 

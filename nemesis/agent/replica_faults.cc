@@ -20,6 +20,7 @@ constexpr std::string_view kCpu = "cpu";
 constexpr const char* kShare = "share_percent";
 constexpr const char* kFineShare = "share_ppm";
 constexpr const char* kClean = "clean";
+constexpr const char* kDropsFailedSyncs = "drops_failed_syncs";
 constexpr const char* kShape = "shape";
 constexpr const char* kSeed = "seed";
 constexpr const char* kGrace = "grace_ms";
@@ -128,7 +129,10 @@ boost::json::object ReplicaFaults::read(std::string_view kind, JsonObject& body)
   if (kind == kKill) {
     const bool clean = body.flag(kClean);
     const std::int64_t grace = body.integer_or(kGrace, 1, kGraceMsMax, kGraceMsUsual);
-    return clean ? boost::json::object{{kClean, true}, {kGrace, grace}} : boost::json::object();
+    if (!clean) return {};
+    boost::json::object members{{kClean, true}, {kGrace, grace}};
+    if (body.flag(kDropsFailedSyncs)) members[kDropsFailedSyncs] = true;
+    return members;
   }
   if (kind == kPower) return read_power(body);
   if (kind != kCpu) return {};
@@ -285,6 +289,11 @@ Status ReplicaFaults::finish_kill() {
   obeyed_ = !is_alive(replica);
   if (!obeyed_ && os::monotonic_now() < asked + least_grace(wanted_)) return {};
   if (Status killed = replica_.kill(replica); !killed) return killed;
+  if (std::ranges::any_of(wanted_, [](const WantedFault& fault) { return fault.has(kDropsFailedSyncs); })) {
+    const Result<std::uint64_t> dropped = power_.drop_failed_syncs();
+    if (!dropped) return dropped.error();
+    dropped_bytes_ = *dropped;
+  }
   ending_.reset();
   undo_.paused = {};
   return {};
@@ -313,6 +322,7 @@ Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
     if (ending_ && is_kill(fault)) seen[fault.id].in_force = Status();
     if (is_power(fault) && loss_) seen[fault.id].counters = *loss_;
     if (fault.body.members.contains(kClean)) seen[fault.id].counters = {{"obeyed", obeyed_ ? 1 : 0}};
+    if (fault.has(kDropsFailedSyncs)) seen[fault.id].counters["dropped_bytes"] = dropped_bytes_;
   }
   return seen;
 }

@@ -77,6 +77,7 @@ class ReplicaFaults : public Mechanism {
   std::optional<std::pair<ProcessRef, MonotonicTime>>
       ending_;                       ///< the replica that was told to end, and when
   bool obeyed_ = false;              ///< the last clean stop needed no SIGKILL
+  std::uint64_t dropped_bytes_ = 0;  ///< of failed syncs, by the last stop that asked for it
   std::uint32_t share_ = 0;          ///< of the limiter that runs; 0: none does
   std::vector<WantedFault> wanted_;  ///< since the last set()
   MonotonicTime deadline_;           ///< the last of those

@@ -39,6 +39,7 @@ FAULTS = {
     "error": ["at: 1s, for: 1s, fault: disk, shape: error, share: 20%", KILL_LATER],
     "sync": ["at: 1s, for: 1s, fault: disk, shape: sync-error, calls: 1", "at: 4s, for: 100ms, fault: power"],
 }
+ONE_FAILED_SYNC = at_call("sync", "disk, shape: sync-error, calls: 1")
 FOUND_BY = {"log-no-rollback": "full", "log-strict-tail": "torn", "rename-no-folder-sync": "strict",
             "rename-no-file-sync": "strict", "create-no-folder-sync": "strict", "overwrite": "kill",
             "log-syncs-again": "sync"}
@@ -140,6 +141,12 @@ class Short(Disks):
         for run in side_by_side(lambda: store("log", events), lambda: store("rename", events),
                                 lambda: Run(events, "--set", "server=sqlite.py", "--set", "style=wal-full")):
             self.assertEqual(len(self.expect(VALID, run).verified("power")), 3)
+
+    def test_the_restart_that_reads_the_disk_drops_the_bytes_of_a_failed_sync(self):
+        wrong, correct = side_by_side(*(lambda style=style: store(style, ONE_FAILED_SYNC, seconds=2)
+                                        for style in ("log-syncs-again", "log")))
+        self.assertRegex(self.expect(INVALID, wrong).words, r"n1 lost 50\d\d bytes whose sync had failed")
+        self.assertEqual(len(self.expect(VALID, correct).verified("shutdown")), 1)
 
     def test_one_call_fails(self):
         one, elsewhere, read = side_by_side(
@@ -263,6 +270,12 @@ class Databases(Disks):
                 self.expect(VALID, run)
                 counts = [len(run.verified(kind)) for kind in ("disk", "kill", "power")]
                 self.assertEqual(counts, [30, 16, 14])
+
+    def test_they_survive_the_restart_after_a_failed_sync(self):
+        for name in "etcd", "postgresql-on", "sqlite-wal-full", "sqlite-delete-full":
+            with self.subTest(name):
+                run = self.expect(VALID, self.meet(name, ONE_FAILED_SYNC, 6))
+                self.assertEqual(len(run.verified("shutdown")), 1)
 
     def test_without_syncs_they_fail(self):
         names = "etcd-off", "postgresql-off", "sqlite-wal-off", "sqlite-delete-off"

@@ -122,9 +122,10 @@ struct BodiesOf {
   Result<Bodies> operator()(const KillFault& fault) const {
     // An agent refuses this kind, so a deletion that reaches one cannot pass as a kill.
     if (fault.deletes_pod) return for_nodes(fault.nodes, {{"kind", "delete-pod"}});
-    if (fault.clean)
-      return for_nodes(fault.nodes, {{"kind", "kill"}, {"clean", true}, {"grace_ms", fault.grace().ms()}});
-    return for_nodes(fault.nodes, {{"kind", "kill"}});
+    if (!fault.clean) return for_nodes(fault.nodes, {{"kind", "kill"}});
+    json::object body{{"kind", "kill"}, {"clean", true}, {"grace_ms", fault.grace().ms()}};
+    if (fault.drops_failed_syncs) body["drops_failed_syncs"] = true;
+    return for_nodes(fault.nodes, std::move(body));
   }
   Result<Bodies> operator()(const PauseFault& fault) const {
     return for_nodes(fault.nodes, {{"kind", "pause"}});

@@ -300,6 +300,7 @@ Status FileCallListener::is_listening() const {
 std::string_view FileCallListener::end_start() {
   const std::scoped_lock lock(mutex_);
   has_started_ = true;
+  changes_.begin();  // A sync that fails drops bytes that were written before its fault.
   return ring_ == Ring::kUnused ? "unused" : ring_ == Ring::kRefused ? "refused" : "allowed";
 }
 

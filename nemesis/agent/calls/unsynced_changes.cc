@@ -296,6 +296,22 @@ void UnsyncedChanges::name_linked_files() {
   }
 }
 
+Result<std::uint64_t> UnsyncedChanges::lose_dropped() {
+  forget_if_changed_by_others();
+  finish_durable_writes(nullptr);
+  std::uint64_t lost = 0;
+  for (auto next = files_.begin(); next != files_.end() && !is_blind_;) {
+    auto& [id, file] = *next++;
+    if (!file.has_dropped_bytes() || !file.has_name()) continue;
+    const Result<std::uint64_t> bytes = file.lose_dropped();
+    if (!bytes) return bytes.error();
+    lost += *bytes;
+    forget(id);
+  }
+  times_at_end_ = change_times();
+  return lost;
+}
+
 Result<Loss> UnsyncedChanges::lose(PowerShape shape, const Rng& rng) {
   forget_if_changed_by_others();
   finish_durable_writes(nullptr);

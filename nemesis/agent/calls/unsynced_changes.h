@@ -23,7 +23,7 @@ class UnsyncedChanges {
   UnsyncedChanges(DataRoot data, const std::string& spared)
       : data_(std::move(data)), spared_(data_.below(spared)), names_(data_) {}
 
-  /// Changes are kept only from here on, so a plan without a power loss does not pay for that.
+  /// Changes are kept only from here on, so the node's start does not pay for that.
   void begin() { has_begun_ = true; }
   /// Everything counts as synced.
   void sync_all();
@@ -49,6 +49,9 @@ class UnsyncedChanges {
 
   /// Requires: the node's processes are dead.
   [[nodiscard]] Result<Loss> lose(PowerShape shape, const Rng& rng);
+  /// Loses only the bytes of failed syncs, and returns their number. The rest of those files counts as
+  /// synced. Requires: the node's processes are dead.
+  [[nodiscard]] Result<std::uint64_t> lose_dropped();
   /// Closes all files, so that their file system can be unmounted.
   void drop();
 

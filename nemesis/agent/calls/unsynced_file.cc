@@ -123,6 +123,21 @@ Result<std::uint64_t> UnsyncedFile::put_back(const os::Fd& writable, const OldBy
   return lost;
 }
 
+Result<std::uint64_t> UnsyncedFile::lose_dropped() {
+  const std::int64_t live = size();
+  const std::int64_t sure = std::min(live, std::max(synced_size_, grown_size_));
+  OldBytes kept_tail;
+  kept_tail.add_zeros({sure, live});
+  kept_tail.remove(dropped_);
+  // A plain power loss leaves no zeros at the end of a file whose size was never synced.
+  const std::int64_t left = kept_tail.empty() ? sure : live;
+  const os::Fd writable = open_for_writing(file_);
+  if (left != live && ftruncate(writable.get(), left) != 0) return os::path_error("truncate", path_, errno);
+  const Result<std::uint64_t> undone = put_back(writable, dropped_.differences(file_, left));
+  if (!undone) return undone.error();
+  return *undone + static_cast<std::uint64_t>(live - left);
+}
+
 Result<FileLoss> UnsyncedFile::lose(PowerShape shape, Rng& rng) {
   const bool tears = shape == PowerShape::kTorn;
   const std::int64_t live = size();

@@ -52,6 +52,8 @@ class UnsyncedFile {
 
   /// Requires: nobody writes to the file. The object is of no use afterwards.
   [[nodiscard]] Result<FileLoss> lose(PowerShape shape, Rng& rng);
+  /// Loses only the dropped bytes, and returns their number. Otherwise as `lose`.
+  [[nodiscard]] Result<std::uint64_t> lose_dropped();
 
  private:
   void notice_truncation();

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 
 #include <fstream>
+#include <span>
 
 namespace ordeal::agent {
 namespace {
@@ -148,6 +149,30 @@ TEST_F(DiskModel, ASyncSavesItsOwnBlocksButNoBytesWhoseSyncHasFailed) {
     }
     EXPECT_EQ(lost, (std::set{kDirty, kPassedOver, kDropped, kRewritten}));
     EXPECT_TRUE(kept.contains(kRescued));
+  }
+}
+
+TEST_F(DiskModel, TheRestartThatReadsTheDiskLosesOnlyTheBytesOfFailedSyncs) {
+  const auto is_dropped = [](const RangeProgram::Byte& byte) {
+    return byte.state == RangeProgram::State::kDropped;
+  };
+  for (std::uint64_t seed = 1; seed <= seeds() / 3; ++seed) {
+    begin_with("");
+    RangeProgram program(log(), seed);
+    std::string content;
+    const auto calls = [&] {
+      program.run([&](const char* effect) { set_fault(effect); });
+      unfiltered([&] {
+        listener_->with_changes([](UnsyncedChanges& changes) { EXPECT_TRUE(changes.lose_dropped().ok()); });
+        content = left();
+      });
+    };
+    lose_after(calls, PowerShape::kPlain, seed);
+    std::string expected;
+    for (const RangeProgram::Byte& byte : program.bytes) expected += is_dropped(byte) ? byte.disk : byte.live;
+    if (std::ranges::all_of(std::span(program.bytes).subspan(program.synced_size), is_dropped))
+      expected.resize(program.synced_size);
+    ASSERT_TRUE(content == expected) << "seed " << seed;
   }
 }
 
