@@ -2,5 +2,5 @@ ordeal_library(verdict
   HEADERS assertions.h command_doubts.h decide.h rounds.h rules.h
   SOURCES assertions.cc command_doubts.cc commands.cc decide.cc drain.cc expectations.cc health.cc hidden_outages.cc idle_faults.cc live_finding.cc lost_writes.cc
           missing_evidence.cc outages.cc own_limits.cc replicas.cc stored_verdict.cc unchecked.cc anomaly_times.cc busy_machine.cc rounds.cc shares.cc
-          planned_changes.cc platform_ends.cc
+          planned_changes.cc platform_ends.cc short_writes.cc
   DEPS ordeal::run ordeal::store ordeal::timeline)

@@ -114,6 +114,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
     excuse_restarts(*facts, decision);
     explain_undecided_commands(decision);
     if (evidence.real) blame_hidden_outages(*facts, decision);
+    if (evidence.real) blame_unexplained_exits(*facts, decision);
   }
   decision.verdict = judge(decision.findings, decision.vacuous);
   // A run that shows what is wrong proves something, though it could not do all that its plan expects.

@@ -35,6 +35,12 @@ class RoundTable {
     }
     measure_recoveries();
     count_exits();
+    for (const UnexplainedExit& exit : unexplained_exits(facts_)) {
+      // An older run that was stored as valid keeps its rounds.
+      if (RoundResult* round = round_at(exit.time);
+          round != nullptr && decision.verdict != RunVerdict::kValid)
+        lower(*round, RoundOutcome::kInconclusive, exit.why);
+    }
     for (const Duration time : decision.stalled) {
       if (RoundResult* round = round_at(time))
         lower(*round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");

@@ -47,6 +47,16 @@ void excuse_outages(const RoundFacts& facts, Decision& decision);
 /// had left. The restart may have cured what would have lasted for good.
 void blame_hidden_outages(const RoundFacts& facts, Decision& decision);
 
+// short_writes.cc
+/// An exit that only short writes excuse, and that came with another fault.
+struct UnexplainedExit {
+  Duration time;
+  std::string why;
+};
+[[nodiscard]] std::vector<UnexplainedExit> unexplained_exits(const RoundFacts& facts);
+/// The run is vacuous if it has one.
+void blame_unexplained_exits(const RoundFacts& facts, Decision& decision);
+
 // anomaly_times.cc
 /// Something that went wrong at some time between `from` and `to`.
 struct TimedAnomaly {
