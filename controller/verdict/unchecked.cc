@@ -53,10 +53,19 @@ void add_unchanged_leader(const Plan& plan, const std::vector<report::LeaderInte
 
 void add_spared_parts(const report::RunInfo& info, const std::vector<FaultRecord>& faults,
                       std::vector<Unchecked>& unchecked) {
-  std::vector<std::string> spared;
-  for (const report::ApplicationPart& part : report::application_parts(info, faults)) {
-    if (part.faults.empty()) spared.push_back(part.name());
+  const std::vector<report::ApplicationPart> parts = report::application_parts(info, faults);
+  std::set<std::string> ends;  // of the connections that met a fault
+  for (const report::ApplicationPart& part : parts) {
+    if (!part.to.empty() && !part.faults.empty()) ends.insert({part.component->name, part.to});
   }
+  std::vector<std::string> spared;
+  std::vector<std::string> spared_ends;
+  for (const report::ApplicationPart& part : parts) {
+    if (part.faults.empty()) (ends.contains(part.name()) ? spared_ends : spared).push_back(part.name());
+  }
+  if (!spared_ends.empty())
+    unchecked.push_back({"parts-spared", fmt::format("a failure of {}, where only a connection met a fault",
+                                                     fmt::join(spared_ends, " or "))});
   if (!spared.empty())
     unchecked.push_back({"parts-spared", fmt::format("{}, which met no fault", fmt::join(spared, ", "))});
 }
