@@ -70,6 +70,8 @@ void EntryNodes::completed(const Op& completion, NodeId asked) {
   node.answers = node.answers || answers;
   node.served = node.served || served;
   node.served_before_faults = node.served_before_faults || (served && !had_faults_);
+  if (plan_.system.declares_start_timeout && plan_.workload.name == "set" && completion.f == "read" && served)
+    vanished_.read(found->first, completion);
   if (asked == kNoNode) {
     node.has_load = true;
     if (!answers) (had_faults_ ? refused_ : refused_before_faults_) = true;
@@ -95,6 +97,7 @@ void EntryNodes::excuse(NodeId node, Absence absence) {
 void EntryNodes::restarted(NodeId node, MonotonicTime now) {
   if (!plan_.system.declares_start_timeout || !nodes_.contains(node)) return;
   restarted_.insert(node);
+  if (!at(node).was_alive) vanished_.silent_node_restarted();
   nodes_.at(node).starts_until = now + plan_.system.start_timeout;
 }
 
@@ -106,6 +109,7 @@ void EntryNodes::fault_active() {
 void EntryNodes::fault_began() {
   refused_ = false;
   restarted_.clear();
+  vanished_.fault_began();
 }
 
 bool EntryNodes::entries_show_start(MonotonicTime now) const {
@@ -114,6 +118,13 @@ bool EntryNodes::entries_show_start(MonotonicTime now) const {
            return each.second.starts_until <= now ||
                   (restarted_.contains(each.first) && !each.second.was_alive);
          });
+}
+
+bool EntryNodes::has_loss_apart_from_start(MonotonicTime now) const {
+  const auto will_show_start = [&](const auto& each) {
+    return each.second.starts_until > now && each.second.was_alive;
+  };
+  return std::ranges::none_of(nodes_, will_show_start) && vanished_.any();
 }
 
 void EntryNodes::healed() {

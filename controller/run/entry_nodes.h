@@ -5,6 +5,7 @@
 #include "common/environment.h"
 #include "common/op.h"
 #include "controller/plan/plan.h"
+#include "controller/run/vanished_elements.h"
 
 #include <cstdint>
 #include <map>
@@ -89,6 +90,8 @@ class EntryNodes {
   /// The only node that may be starting never answers by itself, but the entry nodes refused requests without
   /// it.
   [[nodiscard]] bool entries_show_start(MonotonicTime now) const;
+  /// The nodes that may be starting never answer by themselves, and data is gone that they did not take.
+  [[nodiscard]] bool has_loss_apart_from_start(MonotonicTime now) const;
   /// Whether leadership has moved from an entry node to another one, or may have done so unseen.
   [[nodiscard]] bool leader_may_have_left() const;
 
@@ -108,6 +111,7 @@ class EntryNodes {
   bool has_roles_ = false;  ///< some node has reported one
   NodeId leader_;           ///< the latest to say so
   bool entry_has_led_ = false;
+  VanishedElements vanished_;
 };
 
 }  // namespace ordeal

@@ -8,13 +8,10 @@
 #include <algorithm>
 
 namespace ordeal {
-namespace {
 
 bool promises_convergence(const Plan& plan) {
   return plan.system.level == "convergence" || plan.system.level.starts_with("crdt-");
 }
-
-}  // namespace
 
 // Built-in nodes that merge have had their time before the final reads (agreement.h).
 ReplicaRules replica_rules(const Plan& plan, const Workload& workload) {

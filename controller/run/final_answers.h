@@ -15,6 +15,9 @@
 
 namespace ordeal {
 
+/// Whether the system or the plan names a model of convergence.
+[[nodiscard]] bool promises_convergence(const Plan& plan);
+
 /// Once the cluster serves, beyond `expect.recovery`.
 inline constexpr Duration kFinalReadsTimeout = seconds(15);
 /// Beyond what the cluster may take to recover, so that it is seen to take longer.

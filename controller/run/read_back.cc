@@ -207,9 +207,11 @@ bool ReadBack::is_wanted(const Read& read, const Answer& answer) {
 
 bool ReadBack::run_due(Now now, bool changes_open, RunOutput& output) {
   // A queue answers "empty" also while the node that holds its values is starting.
-  const bool has_started =
-      !workload_.hides_values() && listed_ && unanswered_ == 0 && nodes_.entries_show_start(now.monotonic);
-  if (recovered_ && nodes_.starting_until(now.monotonic) && !has_started) {
+  const auto needs_no_start = [&] {
+    return !workload_.hides_values() && listed_ && unanswered_ == 0 &&
+           (nodes_.entries_show_start(now.monotonic) || nodes_.has_loss_apart_from_start(now.monotonic));
+  };
+  if (recovered_ && nodes_.starting_until(now.monotonic) && !needs_no_start()) {
     began_ = now.monotonic;
     deadline_ = began_ + patience_;
   }
@@ -289,7 +291,23 @@ void ReadBack::conclude() {
     return;  // The tally has a reason for that.
   name_unread_keys();
   if (waits_for_nodes_) name_unread_nodes();
+  if (waits_for_nodes_) name_replicas_left_out();
   if (waits_for_nodes_ && find_level_traits(plan_.system.level)) name_disputed_keys();
+}
+
+/// Convergence is a claim about all replicas, and those that were read say nothing about the others.
+void ReadBack::name_replicas_left_out() {
+  if (!promises_convergence(plan_) && !plan_.workload.name.starts_with("crdt-")) return;
+  std::vector<NodeId> left_out;
+  for (const auto& [node, shown] : nodes_.all()) {
+    if (!shown.is_entry && !nodes_.is_passive(node) && !nodes_.is_excused(node) && !answered_.contains(node))
+      left_out.push_back(node);
+  }
+  if (left_out.empty() || plan_.system.independent_nodes) return;
+  tally_.blame("replicas-left-out",
+               fmt::format("client.nodes leaves out {}, so the run cannot show that all replicas converge. "
+                           "Name every replica there. For nodes that take no requests, {}",
+                           name_nodes(left_out), passive_advice(left_out)));
 }
 
 void ReadBack::name_disputed_keys() {

@@ -92,6 +92,7 @@ class ReadBack : private ExaminerPart {
   void name_unread_keys();
   void name_unread_nodes();
   void name_disputed_keys();
+  void name_replicas_left_out();
   [[nodiscard]] std::optional<std::string> why_unexamined(NodeId node) const;
   [[nodiscard]] std::optional<std::string> why_unread(NodeId node) const;
 

@@ -161,6 +161,8 @@ class FakeCluster {
   /// One step, atomically, with sessions.
   std::string execute(const std::string& body) {
     const json::object request = json::parse(body).as_object();
+    if (script_.program_reads && request.at("f") == "read")
+      return fmt::format(R"({{"type":"ok","value":{}}})", script_.program_reads(now_ - start_));
     if (request.contains("f")) return R"({"type":"ok","value":null})";  // a line for a client program
     const json::object& step = request.at("steps").as_array().at(0).as_object();
     const auto text = [&](const char* name) { return std::string(step.at(name).as_string()); };

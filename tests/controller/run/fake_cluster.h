@@ -34,6 +34,7 @@ struct Script {
   bool environment_answers = true;
   Value measured;                                          ///< by the environment, at each heal
   std::function<bool(const Call&, Duration at)> swallows;  ///< null: no call is swallowed
+  std::function<std::string(Duration at)> program_reads;   ///< the JSON that a client program reads
   ClientHosting hosting = ClientHosting::kSimulated;
   std::map<std::int64_t, std::vector<RunInput>> at_ms;  ///< told to the run loop at these times
 };
