@@ -52,6 +52,12 @@ class RoundTable {
     wait_for_commands();
     doubt_recoveries();
     count_exits();
+    for (const UnexplainedExit& exit : unexplained_exits(facts_)) {
+      // An older run that was stored as valid keeps its rounds.
+      if (RoundResult* round = round_at(exit.time);
+          round != nullptr && decision.verdict != RunVerdict::kValid)
+        lower(*round, RoundOutcome::kInconclusive, exit.why);
+    }
     for (const Duration time : decision.stalled) {
       if (RoundResult* round = round_at(time))
         lower(*round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
