@@ -4,7 +4,7 @@ ordeal_library(run
           parts.h read_back.h readiness.h recorder.h recovery.h replica_log.h
           round_reads.h round_span.h rounds.h run_loop.h samples.h run_state.h standing_faults.h tally.h vacuous_reason.h vanished_elements.h visits.h
           backlog.h baseline.h disk_restarts.h quiescence.h random_rounds.h served_share.h
-          command_terms.h command_watch.h error_replies.h footprints.h round_terms.h
+          command_terms.h command_watch.h error_replies.h footprints.h
   SOURCES acknowledged_writes.cc agreement.cc arrivals.cc client_faults.cc client_pool.cc cluster_watch.cc counts.cc health_watch.cc
           crowded_nodes.cc entry_nodes.cc examiner.cc examiner_clients.cc damage_reads.cc fault_runner.cc final_answers.cc holder_faults.cc
           holder_link.cc parts.cc read_back.cc readiness.cc recovery.cc recovery_requests.cc replica_log.cc

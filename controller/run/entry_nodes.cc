@@ -113,7 +113,7 @@ void EntryNodes::fault_began() {
 }
 
 bool EntryNodes::entries_show_start(MonotonicTime now) const {
-  return refused_ && !refused_before_faults_ && restarted_.size() == 1 &&
+  return postponed_until_ <= now && refused_ && !refused_before_faults_ && restarted_.size() == 1 &&
          std::ranges::all_of(nodes_, [&](const auto& each) {
            return each.second.starts_until <= now ||
                   (restarted_.contains(each.first) && !each.second.was_alive);
@@ -124,7 +124,7 @@ bool EntryNodes::has_loss_apart_from_start(MonotonicTime now) const {
   const auto will_show_start = [&](const auto& each) {
     return each.second.starts_until > now && each.second.was_alive;
   };
-  return std::ranges::none_of(nodes_, will_show_start) && vanished_.any();
+  return postponed_until_ <= now && std::ranges::none_of(nodes_, will_show_start) && vanished_.any();
 }
 
 void EntryNodes::healed() {

@@ -1,6 +1,6 @@
 #include "controller/run/random_rounds.h"
 
-#include "controller/run/round_terms.h"
+#include "checkers/simple/round_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -84,16 +84,17 @@ std::string suspects_text(const RoundFacts& facts, const Footprints::WrongWrite&
   return before.empty() ? "It went wrong before any fault" : "It went wrong after the heal of " + before;
 }
 
-/// `end`: the time of the final count.
-std::string wait_text(const Footprints::Write& write, const Footprints::WrongWrite& wrong, Duration end) {
-  if (wrong.defect == Footprints::Defect::kDoubled) return {};
+/// Empty for a run of an earlier release, whose `settled` has no replies, so that it keeps its headline.
+std::string wait_text(const Footprints::Write& write, const Footprints::WrongWrite& wrong,
+                      const Op& settled) {
+  if (wrong.defect == Footprints::Defect::kDoubled || settled.value.find("replies") == nullptr) return {};
   if (wrong.last_seen) return fmt::format(". It was still there at {:.1f} s", wrong.last_seen->seconds());
   return fmt::format(". It was not there after {:.0f} s. If work may come later than that, raise --recovery",
-                     (end - write.ended).seconds());
+                     (settled.time - write.ended).seconds());
 }
 
 void accuse_write(const RoundFacts& facts, const Footprints& footprints, const Footprints::WrongWrite& wrong,
-                  Duration end, FindingBuilder& builder) {
+                  const Op& settled, FindingBuilder& builder) {
   const Footprints::Write& write = footprints.write(wrong.number);
   const std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
   const bool needs_no_fault = std::ranges::any_of(footprints.habits(), [&](const auto& each) {
@@ -106,7 +107,7 @@ void accuse_write(const RoundFacts& facts, const Footprints& footprints, const F
                      write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
                      footprint_text(footprints.checked()),
                      needs_no_fault ? "This also happens without faults" : suspects_text(facts, wrong),
-                     wait_text(write, wrong, end)));
+                     wait_text(write, wrong, settled)));
 }
 
 Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
@@ -137,7 +138,7 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
     if (!wrong.is_violation) continue;
     if (builder.figure(words.code) == 0)
       examples.push_back(example_of(footprints, wrong.number, words.state, final_line));
-    accuse_write(facts, footprints, wrong, history.time(settled.back()), builder);
+    accuse_write(facts, footprints, wrong, history.op(settled.back()), builder);
   }
   std::vector<std::string> totals;
   for (const DefectWords& words : kDefectWords) {

@@ -4,9 +4,9 @@
 
 #include "checkers/shown_at.h"
 #include "checkers/simple/outages.h"
+#include "checkers/simple/round_terms.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
-#include "controller/run/round_terms.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/control.h"
 #include "controller/verdict/rounds.h"

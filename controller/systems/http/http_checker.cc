@@ -4,12 +4,12 @@
 #include "checkers/final_reads.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/probe_times.h"
+#include "checkers/simple/round_terms.h"
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/duration.h"
 #include "common/op_errors.h"
 #include "common/route_errors.h"
-#include "controller/run/round_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
