@@ -5,6 +5,7 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/env/vm/place.h"
 #include "controller/env/vm/qemu.h"
+#include "controller/report/headline/deciding_write.h"
 #include "controller/store/store.h"
 #include "controller/systems/system_under_test.h"
 #include "os/files.h"
@@ -83,9 +84,10 @@ std::optional<Moment> moment_before_violation(const report::VerdictRecord& verdi
                                               const HistoryTable& history) {
   if (verdict.verdict != report::RunVerdict::kInvalid) return std::nullopt;
   const report::Headline& headline = verdict.headline;
-  const Duration time = headline.offending.value_or(SIZE_MAX) < history.size()
-                            ? history.time(*headline.offending)
-                            : headline.time.value_or(verdict.length) - kBeforeCrash;
+  const std::size_t invoke =
+      report::deciding_write(history, headline).value_or(headline.offending.value_or(SIZE_MAX));
+  const Duration time =
+      invoke < history.size() ? history.time(invoke) : headline.time.value_or(verdict.length) - kBeforeCrash;
   return Moment{milliseconds(std::max<std::int64_t>(time.ms(), 0)),
                 headline.node == kNoNode ? NodeId(1) : headline.node};
 }

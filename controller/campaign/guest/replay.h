@@ -9,8 +9,8 @@ struct Moment {
   Duration time;  ///< in whole milliseconds
   NodeId node;
 };
-/// Before the offending operation was invoked, or shortly before a node crashed. None: the run is not
-/// invalid.
+/// Before the write that the violation is about was invoked, or else the offending operation. Of a crash,
+/// shortly before it. None: the run is not invalid.
 [[nodiscard]] std::optional<Moment> moment_before_violation(const report::VerdictRecord& verdict,
                                                             const HistoryTable& history);
 
