@@ -289,6 +289,17 @@ Duration Footprints::pending_since() const {
   return write(n).began;
 }
 
+Duration Footprints::newest_loss() const {
+  const Counts counts = checked();
+  for (std::int64_t n = newest_; n > 0; --n) {
+    const auto lacks = [&](const auto& each) {
+      return cell(each.first, n).wrong_since && cell(each.first, n).count < each.second;
+    };
+    if (write(n).is_acknowledged && std::ranges::any_of(counts, lacks)) return write(n).ended;
+  }
+  return {};
+}
+
 std::int64_t Footprints::count_unseen(Duration time) const {
   const Counts counts = checked();
   std::int64_t unseen = 0;

@@ -92,6 +92,8 @@ class Footprints {
   [[nodiscard]] std::int64_t count_pending(Duration time) const;
   /// When the first of them began. Requires: there is one.
   [[nodiscard]] Duration pending_since() const;
+  /// When the newest write was acknowledged that lacks a mark, and no longer just waits. Zero: none does.
+  [[nodiscard]] Duration newest_loss() const;
   /// The writes that some checked place has not counted from this time on.
   [[nodiscard]] std::int64_t count_unseen(Duration time) const;
   [[nodiscard]] std::vector<WrongWrite> wrong() const;

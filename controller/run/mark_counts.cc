@@ -272,7 +272,10 @@ class MarkCounts final : public CommandWatch {
   }
 
   void follow_backlog(MonotonicTime now, RunOutput& output) {
-    const std::int64_t pending = footprints_.count_pending(at(wait_->began));
+    // Losses may go on after the heal, and the next fault must not be blamed for them.
+    const bool goes_on_losing = footprints_.newest_loss() > at(healed_at_);
+    const std::int64_t pending =
+        footprints_.count_pending(at(wait_->began) + (goes_on_losing ? kHoldAfter : Duration()));
     // Two counts with writes between them show whether marks leave a place.
     if (pending == 0 && wait_->counts >= 2) return settle(wait_->counts > 2, now, output);
     // A worker that is busy with writes of unknown outcome makes progress too.

@@ -9,7 +9,8 @@ namespace ordeal {
 namespace {
 
 constexpr Duration kBaselineLoadMax = seconds(5);
-constexpr Duration kRestBeforeOutage = seconds(3);
+/// No whole number of seconds, or a client's idle timer and its retry timer would expire together.
+constexpr Duration kRestBeforeOutage = milliseconds(3500);
 
 std::string card_words(const FaultRequest& card) {
   const std::string name = card.reject ? "reject" : card.shape.empty() ? card.fault : card.shape;

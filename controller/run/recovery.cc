@@ -418,9 +418,11 @@ void Recovery::follow(const Goal& goal, MonotonicTime now, RunOutput& output) {
   if (cause && doubt.probe != 0) record(goal, doubt, OpType::kInfo, now, output);
   if (!doubt.timed_from || (!cause && doubt.probe == 0)) doubt.timed_from = now;
   if (!cause && doubt.probe == 0) record(goal, doubt, OpType::kInvoke, now, output);
+  const bool is_own_kind = own_workload_ && !goal.kind.empty();
+  // While nothing at all is served, the probe of that outage decides.
+  if (is_own_kind && !gives_up() && doubts_.contains({}) && doubts_.at({}).probe != 0) doubt.timed_from = now;
   if (now <= *doubt.timed_from + plan_.expect_recovery) return;
   const bool is_overdue = gives_up() && now > stage_began_ + plan_.expect_recovery;
-  const bool is_own_kind = own_workload_ && !goal.kind.empty();
   const bool may_be_chance = is_own_kind && (doubt.refusals < kRefusalsMin || doubts_.contains({}));
   if (!is_overdue && (!cause || may_be_chance)) return;
   if (goal == Goal() && stage_ == Stage::kAfterHeal && is_overdue) recovered_ = false;

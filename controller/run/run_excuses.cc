@@ -2,6 +2,7 @@
 
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/platform_ends.h"
+#include "checkers/simple/round_terms.h"
 #include "controller/run/run_state.h"
 
 #include <fmt/format.h>
@@ -84,9 +85,12 @@ void RunLoop::State::record_platform_end(const NodeDeath& death) {
   Value::Map value{{"node", node_name(death.node)},
                    {"cause", death.cause},
                    {"earliest", std::max(Duration(), recorder.since_start(earliest)).ns()}};
-  // A liveness probe may outlast a short outage of a dependency, but need not outlast a long one.
-  const bool is_long = random_rounds && random_rounds->is_in_long_round();
-  if (is_long || faults.has_held(death.node, earliest)) value.emplace("excused", true);
+  if (faults.has_held(death.node, earliest)) {
+    value.emplace("excused", true);
+  } else if (random_rounds && random_rounds->is_in_long_round()) {
+    // A restart is a fair answer to a long outage of a dependency. The data and the recovery still count.
+    value.emplace("excused", std::string(kLongOutage));
+  }
   Op op = make_op(kNemesisProcess, kNodeEnded, {}, std::move(value));
   op.error = death.how;
   recorder.append(std::move(op), now.monotonic, *output);

@@ -126,6 +126,11 @@ Op control_line(const Plan& plan, const HistoryTable& history, const Result<Hist
   return line;
 }
 
+bool lacks_control(const HistoryTable& history) {
+  const std::optional<Op> control = control_of(history);
+  return control && !control->error.empty();
+}
+
 bool control_explains(const RoundFacts& facts, Duration from, std::size_t line) {
   const std::optional<Op> control = control_of(facts.history);
   if (!control) return false;

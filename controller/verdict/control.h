@@ -20,6 +20,8 @@ namespace ordeal::verdict {
                               const Result<HistoryTable>& control);
 /// Says what the control has shown. After any symptom in it but a window, the run is not valid.
 void judge_control(const RoundFacts& facts, Decision& decision);
+/// Whether the run needed a control, and none could be played.
+[[nodiscard]] bool lacks_control(const HistoryTable& history);
 /// Whether the control had this outage too. `line`: the position of the nemesis's line that reports it.
 [[nodiscard]] bool control_explains(const RoundFacts& facts, Duration from, std::size_t line);
 

@@ -7,6 +7,7 @@
 #include "checkers/simple/round_terms.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
+#include "controller/run/command_terms.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/control.h"
 #include "controller/verdict/rounds.h"
@@ -22,7 +23,7 @@ void blame_once(std::string_view code, std::string text, Decision& decision) {
     decision.vacuous.emplace(decision.vacuous.begin(), code, std::move(text));
 }
 
-enum class OutageExcuse : std::uint8_t { kNone, kNoBaseline, kControl, kRepeated, kStall };
+enum class OutageExcuse : std::uint8_t { kNone, kNoBaseline, kControl, kLoginLimit, kRepeated, kStall };
 
 /// Whether a line of this name is about the round at this time.
 bool round_has_line(const HistoryTable& history, std::string_view f, Duration time) {
@@ -36,6 +37,9 @@ OutageExcuse excuse_of_outage(const RoundFacts& facts, Duration from, std::size_
   const HistoryTable& history = facts.history;
   if (history.find_name(kNoBaseline)) return OutageExcuse::kNoBaseline;
   if (control_explains(facts, from, line)) return OutageExcuse::kControl;
+  if (history.f_text(line) == kCommandRun && detail_text(history.op(line).value, "command") == "setup" &&
+      lacks_control(history))
+    return OutageExcuse::kLoginLimit;
   if (round_has_line(history, kCuredByRestart, from)) return OutageExcuse::kNone;
   if (round_has_line(history, kRoundRepeated, from)) return OutageExcuse::kRepeated;
   return StallTimes(history).disturb(from, from + facts.plan.expect_recovery) ? OutageExcuse::kStall
@@ -94,6 +98,10 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
     const Duration from = outage_start(facts, witness);
     const OutageExcuse excuse = excuse_of_outage(facts, from, shown_at(witness));
     if (excuse == OutageExcuse::kStall) blame_stall(witness.summary, decision);
+    if (excuse == OutageExcuse::kLoginLimit)
+      blame_once("setup-failing",
+                 witness.why + ". Only a control could show whether a limit on logins is the cause",
+                 decision);
     if (excuse == OutageExcuse::kControl)
       decision.doubts.push_back({from, "this also happens without faults"});
     if (excuse == OutageExcuse::kRepeated)

@@ -2,6 +2,7 @@
 // crashed, unless a fault had killed, paused or throttled that container, or the plan accepts the cause.
 
 #include "checkers/simple/platform_ends.h"
+#include "checkers/simple/round_terms.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
 #include "controller/verdict/rounds.h"
@@ -24,10 +25,11 @@ void judge_platform_ends(const RoundFacts& facts, Decision& decision) {
     const std::string what =
         fmt::format("{} was ended by {}", detail_text(end.value, "node"), terminal_text(end.error, 200));
     if (end.value.find("excused") != nullptr) {
+      const char* excuse = detail_text(end.value, "excused") == kLongOutage
+                               ? "a container may restart in a long outage"
+                               : "a fault had killed, paused or throttled it shortly before";
       if (std::ranges::count(decision.unchecked, kExcusedEnd, &Unchecked::code) == 0)
-        decision.unchecked.push_back(
-            {kExcusedEnd,
-             fmt::format("why {}, because a fault had killed, paused or throttled it shortly before", what)});
+        decision.unchecked.push_back({kExcusedEnd, fmt::format("why {}, because {}", what, excuse)});
       continue;
     }
     if (stalls.disturb(Duration(detail_number(end.value, "earliest")), end.time)) {

@@ -196,10 +196,12 @@ class RoundTable {
           until ? std::optional(std::max(*round->recovered_in, *until - round->healed)) : std::nullopt;
     };
     for (const RecoveryProbe& probe : recovery_probes(history_)) {
-      // A probe that is answered at once shows only that the load had not asked.
+      // A probe that is answered at once shows only that the load had not asked. A timeout in so short a
+      // time is that of an older request.
       constexpr Duration kAtOnce = milliseconds(500);
       const Duration ended = probe.row.completed() ? history_.time(probe.row.complete) : end_;
-      if (probe.told.empty() && ended < history_.time(probe.row.invoke) + kAtOnce) continue;
+      const bool was_refused = !probe.told.empty() && probe.told != "timeout";
+      if (!was_refused && ended < history_.time(probe.row.invoke) + kAtOnce) continue;
       const OpType outcome = outcome_of(history_, probe.row);
       // A short wait long after the recovery has nothing to do with the fault.
       const Duration began = history_.time(probe.row.invoke);

@@ -98,7 +98,7 @@ TEST(HostileFlag, OfOrdealIsRefused) {
       {"unknown command",
        {"ordeal", "dance"},
        kArguments,
-       "unknown command 'dance'; allowed: run, search, replay, shrink"},
+       "unknown command 'dance'; allowed: run, tour, compare, search"},
       {"unknown flag", {"ordeal", "run", "--bogus"}, kArguments, "--bogus"},
       {"no nodes", {"ordeal", "run", "--nodes", "0"}, kArguments, "nodes is 0; allowed: 1 to 25"},
       {"unknown bug",

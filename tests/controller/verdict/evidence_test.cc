@@ -101,6 +101,7 @@ TEST(Evidence, GivesEachShopItsVerdictAndPlaysAControlOnlyAfterASymptom) {
 
 TEST(Evidence, WithoutAControlTheGuessesDecideAndTheRunSaysSo) {
   for (const auto& [trait, expected] : {std::pair(Trait::kCappedTable, report::RunVerdict::kValid),
+                                        std::pair(Trait::kLoginQuota, report::RunVerdict::kVacuous),
                                         std::pair(Trait::kQuota, report::RunVerdict::kInvalid)}) {
     const report::VerdictRecord record = run_shop(draw_shop(trait, 1), 1, /*plays_control=*/false).verdict;
     EXPECT_EQ(record.verdict, expected);
@@ -128,7 +129,9 @@ TEST(Evidence, TheTableShowsWhatSteadyUsersWouldHaveMet) {
   const auto [first, last] = seeds_to_try();
   for (std::uint64_t seed = first; seed <= last; seed += 51) {
     const ShopScenario scenario = draw_shop(seed % 2 == 0 ? Trait::kPlain : Trait::kWarmsUp, seed);
-    for (const report::RoundResult& round : run_shop(scenario, seed).verdict.rounds) {
+    const campaign::RunResult run = run_shop(scenario, seed);
+    if (first == last) print_run(scenario.plan, run);
+    for (const report::RoundResult& round : run.verdict.rounds) {
       SCOPED_TRACE(fmt::format("seed {}, {}", seed, round.fault));
       const bool is_database = round.fault.ends_with("db-1");
       const double share = is_database ? 0 : round.fault.ends_with("worker-1") ? 1 : 0.5;
