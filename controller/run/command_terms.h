@@ -17,6 +17,8 @@ inline constexpr const char* kTestChecker = "test-command";
 
 // Further requests. A write without a value gets a mark that nobody counts.
 inline constexpr const char* kSetUpAgain = "setup-again";
+/// Runs `read` for a mark that was never written, to see whether it works at this node.
+inline constexpr const char* kTryRead = "try-read";
 inline constexpr const char* kCountMarks = "count-marks";
 inline constexpr const char* kReach = "reach";
 

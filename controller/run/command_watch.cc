@@ -23,9 +23,13 @@ NodeId CommandWatch::next_entry() {
 }
 
 void CommandWatch::ask(std::string_view f, Value value, Duration timeout, Now now, RunOutput& output) {
-  ORDEAL_CHECK(!std::exchange(is_asking_, true));
   if (asked_ == kNoNode) asked_ = next_entry();
-  own_.send({make_op({}, f, {}, std::move(value)), asked_, Purpose::kProbe, timeout}, now, output);
+  ask_at(asked_, make_op({}, f, {}, std::move(value)), timeout, now, output);
+}
+
+void CommandWatch::ask_at(NodeId node, Op request, Duration timeout, Now now, RunOutput& output) {
+  ORDEAL_CHECK(!std::exchange(is_asking_, true));
+  own_.send({std::move(request), node, Purpose::kProbe, timeout}, now, output);
 }
 
 bool CommandWatch::lacks_a_node() const {
@@ -37,6 +41,7 @@ void CommandWatch::record_call(const char* command, const ExaminerClients::Reque
   Value::Map value{{"command", command},
                    {"began", recorder_.since_start(request.sent).ns()},
                    {"node", node_name(request.node)}};
+  if (error.empty() && setups_.is_open()) value["awaits_others"] = true;
   if (is_overdue) {
     value["overdue"] = true;
     progress_ = Progress::kFailed;
@@ -57,12 +62,14 @@ void CommandWatch::settle(bool has_waited, MonotonicTime now, RunOutput& output)
 }
 
 void CommandWatch::set_up(Now now, RunOutput& output) {
-  if (!owes_setup_ || is_fault_active_ || now.monotonic < next_setup_ || std::exchange(is_setting_up_, true))
+  if (!setups_.is_open() || is_fault_active_ || now.monotonic < next_setup_ ||
+      std::exchange(is_setting_up_, true))
     return;
   // One that hangs on a dead connection must not use up the time to recover, but a slow one must get through.
   const Duration first = std::max(examiner_timeout(plan_), setup_length_.value_or(Duration()) * 4);
-  const Duration timeout = setup_length_ ? first + (now.monotonic - healed_at_) : plan_.system.start_timeout;
-  own_.send({make_op({}, kSetUpAgain, {}), next_entry(), Purpose::kProbe, timeout}, now, output);
+  const Duration waited = load_start_ ? now.monotonic - healed_at_ : Duration();
+  const Duration timeout = setup_length_ ? first + waited : plan_.system.start_timeout;
+  own_.send({make_op({}, kSetUpAgain, {}), setups_.next(), Purpose::kProbe, timeout}, now, output);
 }
 
 void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
@@ -70,22 +77,22 @@ void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime
   has_setup_ = reply.completion.error != "unsupported";
   const bool succeeded = !has_setup_ || reply.completion.type == OpType::kOk;
   const std::string error = terminal_text(reply.completion.error, 500);
-  if (!setup_length_) {
-    setup_length_ = now - reply.request.sent;
-    if (!succeeded)
-      give_up("commands-failed",
-              fmt::format("`setup` failed when it ran a second time, before any fault: {}. "
-                          "It runs after each heal, so make it safe to repeat",
-                          error));
-  }
-  next_setup_ = now + kSetUpRest;
+  if (succeeded && !setup_length_) setup_length_ = now - reply.request.sent;
+  if (!succeeded) next_setup_ = now + kSetUpRest;
   if (!is_quiet_since(reply.request.sent)) return;
+  setups_.answered(reply.request.node, succeeded);
+  if (!has_setup_) return setups_.close();
+  if (!load_start_) {
+    if (setups_.is_open() || setups_.has_success()) return;
+    return give_up("commands-failed",
+                   fmt::format("`setup` failed when it ran a second time, before any fault: {}. "
+                               "It runs after each heal, so make it safe to repeat",
+                               error));
+  }
   if (is_starting(now)) setup_timed_from_ = now;
-  const bool is_late =
-      !succeeded && load_start_ && reply.request.sent > setup_timed_from_ + plan_.expect_recovery;
-  if (succeeded || is_late) owes_setup_ = false;
-  if (has_setup_ && load_start_)
-    record_call("setup", reply.request, error, is_late && !lacks_a_node(), now, output);
+  const bool is_late = !succeeded && reply.request.sent > setup_timed_from_ + plan_.expect_recovery;
+  if (is_late) setups_.close();
+  record_call("setup", reply.request, error, is_late && !lacks_a_node(), now, output);
   if (is_late && lacks_a_node())
     tally_.leave_unchecked("setup", "the recovery of `setup`, which kept failing after a heal: " + error);
 }
@@ -111,7 +118,8 @@ bool CommandWatch::run_starting(Now now, RunOutput& output) {
 
 void CommandWatch::begin_recovery(MonotonicTime now) {
   healed_at_ = setup_timed_from_ = now;
-  owes_setup_ = has_setup_;
+  // A control has a heal for each of the run's calls.
+  if (has_setup_) setups_.repeat(one_node_is_enough() || plan_.control);
   progress_ = Progress::kOpen;
   healed();
 }

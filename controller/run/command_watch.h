@@ -5,6 +5,7 @@
 
 #include "controller/run/examiner_part.h"
 #include "controller/run/recorder.h"
+#include "controller/run/roll_call.h"
 
 #include <memory>
 
@@ -49,10 +50,11 @@ class CommandWatch : protected ExaminerPart {
 
   /// Requires: may_ask().
   void ask(std::string_view f, Value value, Duration timeout, Now now, RunOutput& output);
+  void ask_at(NodeId node, Op request, Duration timeout, Now now, RunOutput& output);
   /// One request is open at a time, and `rest_until_` has passed.
   [[nodiscard]] bool may_ask(MonotonicTime now) const { return !is_asking_ && now >= rest_until_; }
   /// Whether `setup` has succeeded since the latest heal, or has had its time.
-  [[nodiscard]] bool is_set_up() const { return !is_fault_active_ && !owes_setup_; }
+  [[nodiscard]] bool is_set_up() const { return !is_fault_active_ && !setups_.is_open(); }
   /// No fault has been active from this time on.
   [[nodiscard]] bool is_quiet_since(MonotonicTime time) const {
     return !is_fault_active_ && time >= healed_at_;
@@ -65,6 +67,8 @@ class CommandWatch : protected ExaminerPart {
   }
   /// Whether a fault may have removed a node for good.
   [[nodiscard]] bool lacks_a_node() const;
+  /// Whether a command need not work again at as many nodes as before.
+  [[nodiscard]] bool one_node_is_enough() const { return plan_.expect_every_node == false || lacks_a_node(); }
   /// Records a call of `setup` or `read`. `is_overdue`: the command has not recovered.
   void record_call(const char* command, const ExaminerClients::Request& request, std::string error,
                    bool is_overdue, MonotonicTime now, RunOutput& output);
@@ -91,7 +95,7 @@ class CommandWatch : protected ExaminerPart {
   bool is_fault_active_ = false;
   bool has_given_up_ = false;
   bool has_setup_ = true;
-  bool owes_setup_ = true;
+  RollCall setups_{nodes_};
   bool is_setting_up_ = false;
   MonotonicTime next_setup_;
   MonotonicTime setup_timed_from_;

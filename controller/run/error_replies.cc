@@ -15,8 +15,10 @@ namespace {
 using ReplyWords = std::set<std::string>;
 
 /// Each may be a part of a word, as in `errorMessage`.
-constexpr std::array kErrorStems = {"error",  "exception", "fail",    "fatal",   "faultcode",  "denied",
-                                    "refuse", "reject",    "invalid", "timeout", "unavailable"};
+constexpr std::array kErrorStems = {"error",       "exception", "fail",   "fatal",   "faultcode",
+                                    "denied",      "refuse",    "reject", "invalid", "timeout",
+                                    "unavailable", "cannot",    "couldn", "unable",  "exceeded"};
+constexpr std::array kStatusNames = {"code", "status", "statuscode", "status_code"};
 constexpr std::array kSuccessNames = {"ok", "success", "successful", "succeeded", "saved"};
 /// After a name such as `errors`, these say that there was none.
 constexpr std::array kNoErrorValues = {"null", "none", "nil", "false", "0"};
@@ -30,16 +32,24 @@ std::vector<std::string> words_of_reply(const std::string& reply) {
   return split_at<std::string>(text, " ");
 }
 
+bool states_error(const std::string& word, const std::string& next) {
+  const bool is_number = !next.empty() && next.find_first_not_of("0123456789") == std::string::npos;
+  const auto has = [&](const char* stem) { return word.find(stem) != std::string::npos; };
+  if (has("timeout") && is_number) return false;  // That is a setting.
+  if (word.starts_with("err") || std::ranges::any_of(kErrorStems, has))
+    return std::ranges::count(kNoErrorValues, next) == 0;
+  if (std::ranges::count(kStatusNames, word) > 0)
+    return is_number && next.size() == 3 && (next[0] == '4' || next[0] == '5');
+  return std::ranges::count(kSuccessNames, word) > 0 ? next == "false" : word == "could" && next == "not";
+}
+
 /// Each with the word that follows it, so that `"error": "busy"` differs from `"error": "ok"`.
 ReplyWords stated_errors(const std::string& reply) {
   const std::vector<std::string> words = words_of_reply(reply);
   ReplyWords errors;
   for (std::size_t i = 0; i < words.size(); ++i) {
     std::string next = i + 1 < words.size() ? words[i + 1] : "";
-    const auto is_part = [&](const char* stem) { return words[i].find(stem) != std::string::npos; };
-    const bool is_error = std::ranges::any_of(kErrorStems, is_part)
-                              ? std::ranges::count(kNoErrorValues, next) == 0
-                              : next == "false" && std::ranges::count(kSuccessNames, words[i]) > 0;
+    const bool is_error = states_error(words[i], next);
     // An id or a mark would make each reply unique.
     if (next.find_first_of("0123456789") != std::string::npos) next.clear();
     if (is_error) errors.insert(words[i] + " " + next);

@@ -252,7 +252,8 @@ Habit Footprints::own_habit(const std::string& place) const {
   }
   if (has_dropped_baseline(place)) {
     const bool is_in_order = !oldest_kept || newest_dropped <= *oldest_kept + kOvertakenAfter;
-    return is_in_order && !has_doubled ? Habit::kDropsOldest : Habit::kErrs;
+    const bool is_page = place == kReadPlace && seems_window(place);
+    return (is_in_order || is_page) && !has_doubled ? Habit::kDropsOldest : Habit::kErrs;
   }
   if (trailing >= kTrailingWrites) return Habit::kDropsNewest;
   return has_doubled || newest_dropped || trailing > 0 ? Habit::kErrs : Habit::kKeeps;

@@ -95,6 +95,7 @@ class MarkCounts final : public CommandWatch {
     const bool may_accuse = stage_ >= Stage::kFinal && (is_whole || !footprints_.wrong().empty());
     Value::Map request{
         {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", may_accuse}};
+    request["absent"] = absent_;
     // A worker may create its table late.
     request["surveys"] = is_whole && (stage_ == Stage::kFinal || wait_->counts == 2);
     Value::List places;
@@ -112,6 +113,33 @@ class MarkCounts final : public CommandWatch {
     ask(kCountMarks, std::move(request), kCountTimeout, now, output);
   }
 
+  /// All counts of a round go to one node, because replicas may lag. At the others, `read` must only work.
+  [[nodiscard]] bool owes_reads() const {
+    return footprints_.right().contains(kReadPlace) && readers_.has_success() && readers_.is_open();
+  }
+
+  void try_read(Now now, RunOutput& output) {
+    ask_at(readers_.next(), make_op({}, kTryRead, {}, Value::Map{{"absent", absent_}}), kCountTimeout, now,
+           output);
+  }
+
+  void take_tried_read(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
+    if (!is_quiet_since(reply.request.sent)) return;
+    const bool succeeded = reply.completion.type == OpType::kOk;
+    readers_.answered(reply.request.node, succeeded);
+    if (!wait_ || (succeeded && readers_.is_open())) return;
+    const bool is_late = !succeeded && fails_too_long(reply, now);
+    if (!succeeded) rest_until_ = now + kCountRest;
+    if (is_late) readers_.close();
+    if (!readers_.is_open()) wait_->failing_since.reset();
+    record_call(kTryRead, reply.request, reply.completion.error, is_late && !lacks_a_node(), now, output);
+  }
+
+  bool fails_too_long(const ExaminerClients::Reply& reply, MonotonicTime now) {
+    if (!wait_->failing_since || is_starting(now)) wait_->failing_since = reply.request.sent;
+    return reply.request.sent >= *wait_->failing_since + plan_.expect_recovery;
+  }
+
   /// A right write, and the first wrong one of each kind.
   [[nodiscard]] std::vector<std::int64_t> examples() const {
     std::map<Footprints::Defect, std::int64_t> first;
@@ -125,7 +153,8 @@ class MarkCounts final : public CommandWatch {
   }
 
   bool run_baseline(Now now, RunOutput& output) override {
-    if (stage_ != Stage::kBaseline) return true;
+    if (owes_reads() && may_ask(now.monotonic)) try_read(now, output);
+    if (stage_ != Stage::kBaseline) return !owes_reads();
     if (footprints_.count_open() > 0) return false;
     if (footprints_.count_acknowledged() >= kSampleWrites) {
       if (!wait_) wait_ = Wait{now.monotonic};
@@ -143,6 +172,7 @@ class MarkCounts final : public CommandWatch {
 
   void healed() override {
     has_stall_ = false;
+    readers_.repeat(one_node_is_enough());
     if (stage_ == Stage::kLoad) wait_.reset();
     if (stage_ == Stage::kFinal) wait_ = Wait{healed_at_};
   }
@@ -163,10 +193,11 @@ class MarkCounts final : public CommandWatch {
       return write(now, output);
     }
     if (may_ask(now.monotonic) && (stage_ == Stage::kLoad || footprints_.count_open() == 0))
-      count(now, output);
+      owes_reads() ? try_read(now, output) : count(now, output);
   }
 
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) override {
+    if (reply.request.op.f == kTryRead) return take_tried_read(reply, now, output);
     const Value& answer = reply.completion.value;
     if (stage_ == Stage::kRows) {
       const Value* rows = reply.completion.type == OpType::kOk ? answer.find("rows") : nullptr;
@@ -180,8 +211,10 @@ class MarkCounts final : public CommandWatch {
       return take_failure(reply, now, output);
     const MonotonicTime previous = std::exchange(wait_->counted, reply.request.sent);
     ++wait_->counts;
+    readers_.answered(reply.request.node, true);
+    if (absent_.is_nil()) absent_ = answer.member("absent");
     wait_->failing_since.reset();
-    starts_until_ = {};
+    if (!owes_reads()) starts_until_ = {};
     append(kMarkCount,
            {{"began", at(reply.request.sent).ns()},
             {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
@@ -197,8 +230,7 @@ class MarkCounts final : public CommandWatch {
   void take_failure(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
     const std::string read_error = detail_text(reply.completion.value, "read_error");
     asked_ = kNoNode;
-    if (!wait_->failing_since || is_starting(now)) wait_->failing_since = reply.request.sent;
-    const bool is_late = reply.request.sent >= *wait_->failing_since + plan_.expect_recovery;
+    const bool is_late = fails_too_long(reply, now);
     const bool is_overdue = is_late && !read_error.empty() && nodes_.had_faults() && !lacks_a_node();
     if (!read_error.empty() && stage_ != Stage::kBaseline)
       record_call("read", reply.request, read_error, is_overdue, now, output);
@@ -333,7 +365,12 @@ class MarkCounts final : public CommandWatch {
     const std::int64_t wrong =
         std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
     const bool is_late = has_stalled(unseen * (kMarksMax + 1) + std::ssize(footprints_.wrong()), now);
-    const auto may_be_window = [&](const auto& place) { return footprints_.may_be_window(place.first); };
+    // A page in the order of random ids lacks scattered writes. More writes push out those of the baseline
+    // too.
+    const bool may_be_page = plan_.control && footprints_.newest_loss() > Duration();
+    const auto may_be_window = [&](const auto& place) {
+      return footprints_.may_be_window(place.first) || (may_be_page && place.first == kReadPlace);
+    };
     if (unseen > 0) {
       rest_until_ = now;
       if (!is_late) return;
@@ -343,7 +380,8 @@ class MarkCounts final : public CommandWatch {
       if (wait_->counted >= wait_->began + kFinalStill && !restart_failed_writer(now, output))
         finish({}, now, output);
     } else if (first_restart_ && footprints_.has_lost_baseline()) {
-      excuse_store_in_memory(now, output);
+      // It may still be loading its files.
+      if (is_late) excuse_store_in_memory(now, output);
     } else if (next_batch_ <= kBatchMax && std::ranges::any_of(footprints_.checked(), may_be_window)) {
       // These push the oldest rows out of a capped table, which shows it to be one. Those may be of probes.
       writes_owed_ = std::exchange(next_batch_, next_batch_ * 2);
@@ -384,7 +422,9 @@ class MarkCounts final : public CommandWatch {
   FaultRunner& faults_;
   Footprints footprints_;
   WriteReplies replies_;
-  Rng rng_{0};  ///< the workload draws nothing
+  RollCall readers_{nodes_};
+  Value absent_;  ///< how `read` ends for a mark that does not exist
+  Rng rng_{0};    ///< the workload draws nothing
   Stage stage_ = Stage::kBaseline;
   std::optional<Wait> wait_;  ///< of this stage, or since the system has served after the latest heal
   Value last_places_;         ///< of the baseline's latest count

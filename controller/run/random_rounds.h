@@ -29,6 +29,8 @@ class RandomRounds {
   /// An idle client notices an outage in another way than a busy one, so the load rests before a long one.
   [[nodiscard]] bool holds_load() const;
   [[nodiscard]] bool is_in_long_round() const { return is_long_; }
+  /// A busy machine has delayed this round, which gets to its end also beyond the time limit.
+  [[nodiscard]] bool is_overdue() const { return overdue_since_ && stage_ != Stage::kOutOfTime; }
 
  private:
   enum class Stage : std::uint8_t { kBaseline, kRest, kFault, kRecovery, kOutOfTime };

@@ -108,8 +108,10 @@ void ReadBack::list_reads(MonotonicTime now) {
     if (recovered_) tally_.waive_final_reads();
     // The nodes of an application share their data.
     if (counts_marks(plan_) && (plan_.nodes == 1 || !plan_.system.node_names.empty())) return;
-    return tally_.leave_unchecked("no-final-reads",
-                                  "the final state of each node, because this workload has no final reads");
+    return tally_.leave_unchecked(
+        "no-final-reads", counts_marks(plan_)
+                              ? "whether all nodes have the same data, because the marks are counted at one"
+                              : "the final state of each node, because this workload has no final reads");
   }
   if (apart.empty()) return;
   tally_.leave_unchecked(

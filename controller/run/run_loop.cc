@@ -236,7 +236,8 @@ MonotonicTime RunLoop::State::load_limit() const {
 bool RunLoop::State::run_load() {
   stopped_at_violation = plan.stop_at_violation && violation;
   // A planned change that went on without the load would look harmless.
-  const bool is_over = now.monotonic >= load_limit() && !faults.is_changing();
+  const bool is_over = now.monotonic >= load_limit() && !faults.is_changing() &&
+                       !(random_rounds && random_rounds->is_overdue());
   const bool ends_control = plan.control && now.monotonic >= load_start + plan.control->length &&
                             tally.total().invoked >= plan.control->operations;
   if (ends_control) recorder.append(make_op(kNemesisProcess, kControlEnded, {}), now.monotonic, *output);

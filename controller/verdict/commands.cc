@@ -51,7 +51,7 @@ void name_unchecked_places(const Footprints& footprints, FindingBuilder& builder
   std::vector<std::string> tables = windows;
   std::erase(tables, kReadPlace);
   if (!tables.empty())
-    cause += fmt::format(". To save the next control, add `ignore: [{}]` to `commands`",
+    cause += fmt::format(". To skip the control next time, add `ignore: [{}]` to `commands`",
                          terminal_text(fmt::to_string(fmt::join(tables, ", ")), 1000));
   leave(windows, cause);
   leave(footprints.uneven(),

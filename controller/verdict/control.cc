@@ -82,7 +82,8 @@ std::string habit_symptom(const Footprints& footprints, const std::string& place
   if (habit == Habit::kErrs) return fmt::format("{} loses or doubles some writes. {}", name, advice);
   if (habit == Habit::kDropsOldest && footprints.checked().empty())
     return fmt::format(
-        "{} drops its oldest writes, and no other place keeps them. Let `read` print all writes", name);
+        "{} drops earlier writes, as a page does, and no other place keeps them. Let `read` print all writes",
+        name);
   return {};
 }
 
@@ -164,7 +165,7 @@ void judge_control(const RoundFacts& facts, Decision& decision) {
     decision.vacuous.emplace(decision.vacuous.begin(), kWithoutFaults, text);
     // An invalid run loses its reasons for being vacuous.
     if (std::ranges::count(decision.findings, Verdict::kInvalid, &Finding::verdict) > 0)
-      decision.unchecked.push_back({"control", "whether faults are the cause, because " + text});
+      decision.unchecked.push_back({"control", "one symptom, because " + text});
   } else if (control->value.find("complete") == nullptr) {
     decision.unchecked.push_back(
         {"control",

@@ -46,13 +46,14 @@ void add_outage_times(const RoundFacts& facts, const Decision& decision, bool is
   for (const Finding& finding : decision.findings) {
     for (const Witness& witness : finding.witnesses) {
       if (!is_outage(witness.anomaly) || shown_at(witness) >= facts.history.size()) continue;
-      const Op line = facts.history.op(shown_at(witness));
-      if (line.f != kWorkStalled) {
+      if (facts.history.f_text(shown_at(witness)) != kWorkStalled)
         times.push_back(outage_start(facts, witness) + facts.plan.expect_recovery);
-      } else if (!is_stated) {
-        times.emplace_back(detail_number(line.value, "since"));
-      }
     }
+  }
+  // Otherwise a busy machine would be blamed for a rate limit or a full page, in every run.
+  for (const Duration from : decision.stalled) times.push_back(from + facts.plan.expect_recovery);
+  for (const std::size_t line : nemesis_lines(facts.history, kWorkStalled)) {
+    if (!is_stated) times.emplace_back(detail_number(facts.history.op(line).value, "since"));
   }
 }
 

@@ -97,7 +97,10 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
       return false;
     const Duration from = outage_start(facts, witness);
     const OutageExcuse excuse = excuse_of_outage(facts, from, shown_at(witness));
-    if (excuse == OutageExcuse::kStall) blame_stall(witness.summary, decision);
+    if (excuse == OutageExcuse::kStall) {
+      blame_stall(witness.summary, decision);
+      decision.stalled.push_back(from);
+    }
     if (excuse == OutageExcuse::kLoginLimit)
       blame_once("setup-failing",
                  witness.why + ". Only a control could show whether a limit on logins is the cause",

@@ -90,7 +90,7 @@ std::vector<Refusal> refusals_between(const HistoryTable& history, Duration from
   }
   std::vector<Refusal> refusals;
   for (const auto& [pattern, seen] : by_pattern) {
-    const std::int64_t percent = seen.count * 100 / requests;
+    const std::int64_t percent = seen.count * 100 / std::max<std::int64_t>(requests, 1);
     if (seen.count >= kLastingRefusalsMin && percent >= kLastingPercentMin &&
         seen.last - seen.first.time >= (to - from) / 2)
       refusals.push_back({seen.first.error, percent});

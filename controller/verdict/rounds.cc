@@ -167,6 +167,7 @@ class RoundTable {
       if (round == nullptr || (history_.f_text(i) != kCommandRun && history_.f_text(i) != kMarkCount))
         continue;
       const Op line = history_.op(i);
+      if (line.value.find("awaits_others") != nullptr) continue;
       const std::string command = line.f == kMarkCount ? "read" : detail_text(line.value, "command");
       const auto [entry, is_first] = back.try_emplace({round, command});
       if (line.value.find("overdue") != nullptr) entry->second.reset();
@@ -238,10 +239,14 @@ class RoundTable {
 
   void doubt_recoveries() {
     const StallTimes stalls(history_);
+    std::map<const RoundResult*, Duration> extra;
+    for (const std::size_t line : nemesis_lines(history_, kLongOutage))
+      extra[round_at(history_.time(line))] = Duration(detail_number(history_.op(line).value, "extra_ns"));
     for (RoundResult& round : rounds_) {
       if (history_.find_name(kNoBaseline))
         lower(round, RoundOutcome::kInconclusive, "the system hardly worked before the first fault");
-      const bool is_in_time = round.recovered_in && *round.recovered_in <= facts_.plan.expect_recovery;
+      const bool is_in_time =
+          round.recovered_in && *round.recovered_in <= facts_.plan.expect_recovery + extra[&round];
       if (!is_in_time && stalls.disturb(round.began, round.ended))
         lower(round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
       if (!round.recovered_in)

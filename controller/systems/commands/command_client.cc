@@ -112,6 +112,10 @@ class CommandClient {
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
     if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline));
+    if (f == kTryRead) {
+      const Result<CommandResult> tried = read_absent(shell, request.member("value"), deadline);
+      return outcome_of(tried.ok() ? "" : tried.error().message);
+    }
     if (f == kReach) return outcome_of(reach(request, deadline));
     if (f == kSetUpAgain && shell.has("setup")) return outcome_of(shell.run("setup", "", deadline).error());
     if (f == kCountMarks) return count(shell, request.find("value"), deadline);
@@ -216,28 +220,40 @@ class CommandClient {
     return fmt::format("{}{:0{}}", settings_.mark_prefix, number, kMarkDigits);
   }
 
-  /// Of what `read` prints. The mark 0 was never written, so it shows what the command says of a lost write:
-  /// a page that repeats the question, or an error.
+  [[nodiscard]] CommandResult read_mark(const CommandShell& shell, std::int64_t number,
+                                        MonotonicTime deadline) const {
+    return shell.run("read", mark_of(number), std::min(deadline, os::monotonic_now() + kReadTimeout));
+  }
+
+  /// Without what differs from mark to mark, and from node to node. Empty after a success.
+  [[nodiscard]] std::string refusal_of(const CommandShell& shell, const CommandResult& result,
+                                       std::int64_t number) const {
+    return replace_all(replace_all(result.error(), mark_of(number), ""), shell.address(), "");
+  }
+
+  /// The mark 0 was never written, so it shows what `read` says of a lost write: a page that repeats the
+  /// question, or an error. Any other error than the baseline's, which is `absent` in the request, is a
+  /// failure.
+  [[nodiscard]] Result<CommandResult> read_absent(const CommandShell& shell, const Value& request,
+                                                  MonotonicTime deadline) const {
+    CommandResult result = read_mark(shell, 0, deadline);
+    // The first may have been refused by chance.
+    if (!result.ok() && result.is_bounded) result = read_mark(shell, 0, deadline);
+    const std::string* usual = request.member("absent").as_string();
+    if (!result.is_bounded || (!result.ok() && usual != nullptr && *usual != refusal_of(shell, result, 0)))
+      return Error{ErrorCode::kUnavailable, result.error()};
+    return result;
+  }
+
+  /// Of what `read` prints.
   [[nodiscard]] Result<Value::List> read_marks(const CommandShell& shell, const CountRequest& request,
-                                               MonotonicTime deadline) const {
-    const auto read = [&](std::int64_t number) {
-      return shell.run("read", mark_of(number), std::min(deadline, os::monotonic_now() + kReadTimeout));
-    };
-    const auto refusal = [&](const CommandResult& result, std::int64_t number) {
-      std::string text = result.error();
-      for (std::size_t at = 0; (at = text.find(mark_of(number))) != std::string::npos;)
-        text.erase(at, mark_of(0).size());
-      return text;
-    };
+                                               const CommandResult& absent, MonotonicTime deadline) const {
     const auto occurrences = [&](const CommandResult& result, std::int64_t number) {
       const std::string lower = ascii_lower(result.batch.output);
       std::int64_t count = 0;
       for (std::size_t at = 0; (at = lower.find(mark_of(number), at)) != std::string::npos; ++at) ++count;
       return count;
     };
-    CommandResult absent = read(0);
-    if (!absent.ok() && absent.is_bounded) absent = read(0);  // The first may have been refused by chance.
-    if (!absent.is_bounded) return Error{ErrorCode::kUnavailable, absent.error()};
     std::map<std::int64_t, std::int64_t> counts;
     find_marks(absent.batch.output, settings_.mark_prefix, [&](std::int64_t number) { ++counts[number]; });
     Value::List runs;
@@ -250,12 +266,14 @@ class CommandClient {
     const MonotonicTime enough = os::monotonic_now() + (deadline - os::monotonic_now()) / 4;
     for (const std::int64_t number : request.marks) {
       if (os::monotonic_now() > enough) break;
-      CommandResult result = read(number);
-      const auto is_refused = [&] { return !result.ok() && refusal(result, number) != refusal(absent, 0); };
+      CommandResult result = read_mark(shell, number, deadline);
+      const auto is_refused = [&] {
+        return !result.ok() && refusal_of(shell, result, number) != refusal_of(shell, absent, 0);
+      };
       for (auto pause = kReadPauseMin; is_refused() && result.is_bounded && pause <= kReadPauseMax;
            pause *= 2) {
         std::this_thread::sleep_for(pause);
-        result = read(number);
+        result = read_mark(shell, number, deadline);
       }
       if (is_refused()) return Error{ErrorCode::kUnavailable, result.error()};
       has_succeeded = has_succeeded || result.ok();
@@ -284,7 +302,10 @@ class CommandClient {
     }
     const bool reads = request->all_tables || std::ranges::count(request->places, kReadPlace) > 0;
     if (shell.has("read") && reads && !request->shows_rows) {
-      Result<Value::List> runs = read_marks(shell, *request, deadline);
+      const Result<CommandResult> absent = read_absent(shell, asked != nullptr ? *asked : Value(), deadline);
+      if (absent.ok()) answer["absent"] = refusal_of(shell, *absent, 0);
+      Result<Value::List> runs =
+          absent.ok() ? read_marks(shell, *request, *absent, deadline) : absent.error();
       if (!runs.ok()) return ok_with(Value::Map{{"read_error", runs.error().message}});
       places[kReadPlace] = *std::move(runs);
     }

@@ -109,6 +109,14 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         read = 'echo >> reads; test $(($(wc -l < reads) % 7)) != 0; curl -fsS "$URL/$MARK"'
         self.run_toy(0, {"write": WRITE, "read": read, "footprint": {"read": 1}})
 
+    def test_a_refused_read_is_no_missing_mark(self):
+        # After the heal, two of three reads are refused.
+        read = f"echo >> reads; test $(wc -l < setups) -le 2 || test $(($(wc -l < reads) % 3)) = 0; {READ}"
+        self.run_toy(0, {"setup": "echo >> setups", "write": WRITE, "read": read, "footprint": {"read": 1}})
+        counts = [json.loads(line)["value"]["places"]["read"]
+                  for line in self.stored("history.jsonl").splitlines() if '"mark-count"' in line]
+        self.assertTrue(all(runs[0][1] >= 8 and runs[0][2] == 1 for runs in counts), counts)
+
     def test_a_missing_or_endless_command_is_refused(self):
         self.run_toy(254, {"write": "no-such-program", "read": READ}, "no-such-program: not found")
         self.run_toy(254, {"write": WRITE, "read": "yes"}, "`read` printed more than 64 MiB")
@@ -163,6 +171,12 @@ class Long(Commands):
         self.run_toy(2, {"write": write, "read": READ}, '{"error": "busy"}', "the usual one is stored",
                      events=[{"at": "1s", "for": "300ms", "fault": "pause"}])
 
+    def test_a_status_in_a_reply_is_an_error_and_a_setting_is_none(self):
+        for code, reply in [(2, '{"errcode": 3}'), (2, '{"code": 503}'), (1, '{"retry_timeout": 30}')]:
+            write = f"case $MARK in *15) echo '{reply}' ;; *) {WRITE}; echo stored ;; esac"
+            self.run_toy(code, {"write": write, "read": READ, "footprint": {"read": 1}}, reply,
+                         events=[{"at": "1s", "for": "300ms", "fault": "pause"}])
+
     def test_a_write_that_cannot_fail_accuses_nobody(self):
         self.run_toy(2, {"write": f"{WRITE} | cat", "read": READ}, "while its node was dead",
                      events=LONG_KILL)
@@ -197,7 +211,7 @@ class Long(Commands):
 
     def test_a_setup_that_fails_after_a_heal_keeps_the_old_login(self):
         setup = f"echo >> {self.top}/setups; test $(wc -l < {self.top}/setups) -le 2 > token; echo a > token"
-        self.run_toy(1, {"setup": setup, "write": f"test -s token; {WRITE}", "read": READ},
+        self.run_toy(2, {"setup": setup, "write": f"test -s token; {WRITE}", "read": READ},
                      "`setup` passed before the first fault", "availability: valid", flags=["--no-control"])
 
     def test_a_setup_that_cannot_be_repeated_is_vacuous(self):

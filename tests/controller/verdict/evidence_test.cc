@@ -31,12 +31,13 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kLoginQuota, "login quota", "vacuous without-faults"},
     ShopTruth{Trait::kExpiringLogin, "expiring login", "vacuous without-faults"},
     ShopTruth{Trait::kFirstPage, "first page", "vacuous without-faults"},
+    ShopTruth{Trait::kRandomPage, "random page", "vacuous without-faults"},
     ShopTruth{Trait::kCappedTable, "capped table", "valid"},
     ShopTruth{Trait::kErrorIn200, "error in a 200", "vacuous error-replies", false},
     ShopTruth{Trait::kWarmsUp, "warms up", "valid", false},
     ShopTruth{Trait::kBacksOff, "backs off", "valid", false},
     ShopTruth{Trait::kLateOnce, "late once", "valid", false},
-    ShopTruth{Trait::kAlwaysLate, "always late", "vacuous stalled", false},
+    ShopTruth{Trait::kAlwaysLate, "always late", "vacuous stalled"},
     ShopTruth{Trait::kInMemory, "in memory", "valid", false},
     ShopTruth{Trait::kLosesJobs, "loses jobs", "invalid half-done"},
     ShopTruth{Trait::kLosesWithWarning, "loses with a warning", "invalid half-done"},
@@ -46,6 +47,8 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kReplaysAll, "replays all", "invalid duplicated"},
     ShopTruth{Trait::kReadsStayDown, "reads stay down", "invalid read-not-recovered"},
     ShopTruth{Trait::kLoginsStayDown, "logins stay down", "invalid setup-not-recovered"},
+    ShopTruth{Trait::kReadsStayDownAtOne, "reads stay down at one", "invalid read-not-recovered"},
+    ShopTruth{Trait::kLoginsStayDownAtOne, "logins stay down at one", "invalid setup-not-recovered"},
     ShopTruth{Trait::kWorkerStops, "worker stops", "invalid work-not-recovered"},
     ShopTruth{Trait::kStaysDown, "stays down", "invalid recovery-too-long"},
     ShopTruth{Trait::kGivesUp, "gives up", "invalid work-not-recovered"},
@@ -114,6 +117,29 @@ TEST(Evidence, ALongOutageComesLastAndHasItsOwnName) {
   EXPECT_EQ(record.rounds.back().name, "long kill db");
   EXPECT_TRUE(record.rounds.back().never_recovered);
   EXPECT_EQ(std::ranges::count(record.unchecked, "longer-faults", &Unchecked::code), 1);
+}
+
+TEST(Evidence, ALongOutageHasItsLongerLimitAlsoOnABusyMachine) {
+  ShopScenario scenario = draw_shop(Trait::kBacksOff, 1);
+  scenario.is_busy = true;
+  const report::RoundResult round = run_shop(scenario, 1).verdict.rounds.back();
+  EXPECT_GT(round.recovered_in, scenario.plan.expect_recovery);
+  EXPECT_EQ(round.outcome, report::RoundOutcome::kPassed) << round.why;
+}
+
+TEST(Evidence, ABusyMachineIsNotBlamedForAPageOrAQuota) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    ShopScenario scenario = draw_shop(seed % 2 == 0 ? Trait::kFirstPage : Trait::kQuota, seed);
+    scenario.is_busy = true;
+    EXPECT_EQ(outcome_of_shop(run_shop(scenario, seed).verdict), "vacuous without-faults") << seed;
+  }
+}
+
+TEST(Evidence, TheTimeLimitDoesNotCutTheWaitOnABusyMachine) {
+  ShopScenario scenario = draw_shop(Trait::kLeaksPool, 1);
+  scenario.plan.random_faults->role = "db";
+  scenario.plan.time_limit = scenario.plan.expect_recovery * 2 + seconds(8);
+  EXPECT_EQ(outcome_of_shop(run_shop(scenario, 1).verdict), "invalid recovery-too-long");
 }
 
 TEST(Evidence, DataThatWasNotReadIsNotOk) {

@@ -38,10 +38,6 @@ Value::List runs_of_marks(Iterator row, Iterator end, std::int64_t last) {
   return runs;
 }
 
-bool is_on_busy_machine(Trait trait) {
-  return trait == Trait::kLateOnce || trait == Trait::kAlwaysLate || trait == Trait::kLeaksPool;
-}
-
 void draw_shop_faults(ShopScenario& scenario, Rng& rng) {
   Plan& plan = scenario.plan;
   const Trait trait = scenario.trait;
@@ -50,7 +46,7 @@ void draw_shop_faults(ShopScenario& scenario, Rng& rng) {
   const bool needs_disk = trait == Trait::kInMemory || trait == Trait::kOnlyLogsFullDisk;
   const bool needs_schedule =
       needs_disk || trait == Trait::kExpiringLogin || trait == Trait::kLosesBeforePage;
-  if (needs_outage || is_on_busy_machine(trait) || (!needs_schedule && rng.chance(1, 2))) {
+  if (needs_outage || scenario.is_busy || (!needs_schedule && rng.chance(1, 2))) {
     RandomFaults& random = plan.random_faults.emplace();
     random.kinds = {"kill"};
     if (trait == Trait::kPlain) random.kinds.emplace_back("pause");
@@ -91,6 +87,7 @@ ShopScenario draw_shop(Trait trait, std::uint64_t seed) {
   plan.expect_operations = 3;
   plan.expect_recovery = seconds(rng.between(6, 9));
   scenario.trait = trait;
+  scenario.is_busy = trait == Trait::kLateOnce || trait == Trait::kAlwaysLate || trait == Trait::kLeaksPool;
   scenario.latency = milliseconds(rng.between(2, 60));
   scenario.restart_delay = milliseconds(rng.between(0, 1500));
   scenario.capacity = std::int64_t{plan.load.rate} * rng.between(8, 10);
@@ -104,8 +101,12 @@ ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duratio
   if (paused_.contains(asked) || paused_.contains(kDatabase)) return {ModelAnswer::Kind::kSilence};
   const ModelAnswer refusal = shop_refusal(500, now);
   const bool serves = runs(asked, now) && runs(kDatabase, now);
+  const bool reads = serves && !suffers(Trait::kReadsStayDown) &&
+                     !(suffers(Trait::kReadsStayDownAtOne) && asked == NodeId(2));
+  if (request.f == kTryRead) return reads ? shop_reply("") : refusal;
+  if (request.f == kSetUpAgain && suffers(Trait::kLoginsStayDownAtOne) && asked == NodeId(1)) return refusal;
   if (request.f == kCountMarks) {
-    if (serves && !suffers(Trait::kReadsStayDown)) return count(detail_number(request.value, "last"));
+    if (reads) return count(detail_number(request.value, "last"));
     return {.line = {{"type", "ok"}, {"value", Value::Map{{"read_error", refusal.line.at("error")}}}}};
   }
   if (request.f == kSetUpAgain) return serves ? log_in(now) : refusal;
@@ -145,6 +146,11 @@ ModelAnswer ModelShop::count(std::int64_t last) const {
       {"orders", runs_of_marks(orders_.begin(), orders_.end(), last)},
       {kReadPlace, runs_of_marks(invoices_.begin(),
                                  is_paged ? invoices_.begin() + up_to(invoices_) : invoices_.end(), last)}};
+  if (has(Trait::kRandomPage)) {
+    Table sorted = invoices_;
+    std::ranges::sort(sorted, {}, [&](std::int64_t n) { return (n + scenario_.latency.ms()) * 7919 % 1009; });
+    places = {{kReadPlace, runs_of_marks(sorted.begin(), sorted.begin() + up_to(sorted), last)}};
+  }
   if (has(Trait::kCappedTable))
     places["events"] = runs_of_marks(orders_.end() - up_to(orders_), orders_.end(), last);
   return {.line = {{"type", "ok"}, {"value", Value::Map{{"places", std::move(places)}}}}};
@@ -213,7 +219,7 @@ void ModelShop::work(Duration now) {
 
 std::vector<RunInput> ModelShop::poll(Duration now) {
   work(now);
-  if (!is_on_busy_machine(scenario_.trait) || now < polled_ + seconds(1)) return {};
+  if (!scenario_.is_busy || now < polled_ + seconds(1)) return {};
   return {MachineBusy{now - std::exchange(polled_, now)}};
 }
 

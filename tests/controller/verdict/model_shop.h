@@ -22,6 +22,7 @@ enum class Trait : std::uint8_t {
   kLoginQuota,     ///< on calls of `setup`
   kExpiringLogin,  ///< some time after the latest `setup`
   kFirstPage,
+  kRandomPage,  ///< in the order of random ids
   kCappedTable,
   kErrorIn200,  ///< one of those writes arrives nevertheless
   kWarmsUp,     ///< it refuses every second write for a while
@@ -38,6 +39,8 @@ enum class Trait : std::uint8_t {
   kReplaysAll,
   kReadsStayDown,
   kLoginsStayDown,
+  kReadsStayDownAtOne,  ///< web server
+  kLoginsStayDownAtOne,
   kWorkerStops,
   kStaysDown,    ///< with an error that it also gives now and then without faults
   kGivesUp,      ///< the worker, after 10 s without a database
@@ -48,6 +51,7 @@ enum class Trait : std::uint8_t {
 
 struct ShopScenario : Scenario {
   Trait trait = Trait::kPlain;
+  bool is_busy = false;       ///< the machine
   std::int64_t capacity = 0;  ///< of a quota, a page or a capped table
   Duration period;            ///< of a login or a warm-up
 };
