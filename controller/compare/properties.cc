@@ -52,6 +52,8 @@ report::RunVerdict judge_by_promise(const Plan& plan, const report::VerdictRecor
 
 void list_properties(const Plan& plan, const LoadedHistory& loaded, MeasuredRun& run) {
   std::vector<Finding> findings = run.stored.findings;
+  // The control is another run, and not a property of this one.
+  std::erase_if(findings, [](const Finding& each) { return each.checker == "control"; });
   // The nodes of an external system may not even share their registers.
   if (run.is_built_in && suits_both_models(plan, loaded.history)) {
     check_also(kLinearizable, "register", loaded, findings);

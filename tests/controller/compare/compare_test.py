@@ -118,6 +118,13 @@ class StoredRuns(Case):
         self.assertEqual([each["name"] for each in failed],
                          [each["name"] for each in rounds if each["outcome"] == "failed"])
 
+    def test_a_control_is_not_a_property(self) -> None:
+        run = shutil.copytree(RELEASED / "lost-sales/latest", self.folder / "controlled")
+        verdict = json.loads((run / "verdict.json").read_text())
+        verdict["findings"].append(verdict["findings"][-1] | {"checker": "control", "verdict": "valid"})
+        (run / "verdict.json").write_text(json.dumps(verdict))
+        self.assertNotIn("passes control", self.ordeal("compare", run, run).stdout)
+
     def test_the_page_links_to_the_reports_and_names_stay_text(self) -> None:
         run = self.simulate("plain", ISOLATE)
         odd = shutil.copytree(self.folder / run, self.folder / 'a "b" #ü')
