@@ -253,7 +253,7 @@ class ScriptWriter {
         fmt::format("need {}\nstart_seconds={}\ncreate_nodes n{{1..{}}}\n{}", fmt::join(tools_, " "),
                     start_limit_.ms() / 1000, run_.info.nodes, needs_disks_ ? "create_disks\n" : "");
     if (run_.info.environment != "local")
-      text += "# In the run, the nodes had root file systems of their own.\nmount -o remount,bind,ro /\n";
+      text += "# In the run, the nodes had root file systems of their own.\nprotect_files\n";
     std::string after;
     for (const NodeWords& node : scenario_.nodes()) {
       const Value task =

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The functions of reproduce.sh. They start nodes in network namespaces, and inject faults with stock tools.
-# Sourcing this file moves the script into new network, mount and PID namespaces, which end with it.
+# Sourcing this file moves the script into new network, mount, PID, IPC and UTS namespaces, which end with it.
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 
@@ -13,10 +13,11 @@ give_up() {
 [[ $* == '' || $* == --no-faults ]] || give_up "the only option is --no-faults"
 # A container's shell may be the first process too, so the process ID alone proves nothing.
 if [[ $$ != 1 || ${REPRODUCE_WORK:-} == '' ]]; then
-  unshare=(unshare --net --mount --pid --fork --kill-child --mount-proc)
+  unshare=(unshare --net --mount --pid --ipc --uts --fork --kill-child --mount-proc)
   ((EUID == 0)) || unshare+=(--map-root-user)
   "${unshare[@]}" true || give_up "it cannot create namespaces. Run it with sudo"
-  REPRODUCE_WORK=$(mktemp -d -p "${TMPDIR:-/var/tmp}" reproduce.XXXXXX) exec "${unshare[@]}" bash "$0" "$@"
+  work=$(mktemp -d -p "${TMPDIR:-/var/tmp}" reproduce.XXXXXX) || give_up "it cannot create its folder. Set TMPDIR"
+  REPRODUCE_WORK=$work exec "${unshare[@]}" bash "$0" "$@"
 fi
 trap 'give_up "this command failed: $BASH_COMMAND"' EXIT
 trap 'give_up "it was interrupted"' INT TERM
@@ -41,6 +42,8 @@ create_nodes() {
   # Shared, so that a disk which is unmounted here also leaves the nodes' mount namespaces.
   mount --bind --make-shared "$REPRODUCE_WORK/mnt" /mnt
   mount -t tmpfs none /run
+  # A killed database leaves its shared memory behind.
+  [[ ! -d /dev/shm ]] || mount -t tmpfs none /dev/shm
   cd /mnt
   umask 022
   chmod -R a+rX system
@@ -64,6 +67,18 @@ create_nodes() {
   done
 }
 
+# Makes the machine's file systems read-only in this namespace. A command that was written for a container may
+# change a path such as /var/lib, which need not be on the root file system.
+protect_files() {
+  need findmnt
+  while read -r target; do
+    printf -v target %b "$target"
+    if [[ ! $target =~ ^/(dev|mnt|proc|run|sys)(/|$) ]] && mountpoint -q "$target"; then
+      mount -o remount,bind,ro "$target" || give_up "it cannot make $target read-only"
+    fi
+  done < <(findmnt -rn -O rw -o TARGET)
+}
+
 # Gives each node an ext4 file system in a sparse file. The loop devices go away with the mounts.
 create_disks() {
   need mkfs.ext4
@@ -75,6 +90,8 @@ create_disks() {
   done
 }
 mount_disk() { mount -o loop,noinit_itable,commit=3600 "$1.disk" "data/$1"; }
+# Keeps a fault off the machine's own disk, also where `set -e` does not apply.
+need_disk() { mountpoint -q "data/$1" || give_up "$1 has no disk of its own"; }
 
 # inside NODE COMMAND...
 inside() {
@@ -202,12 +219,12 @@ revive() {
   if [[ ! -e /run/$1/stopped ]] && has_process ended "$1"; then restart "$1"; fi
 }
 
-# cut_power NODE...: the ioctl is FS_IOC_SHUTDOWN without a flush. `mountpoint` keeps it off the machine's own disk.
+# cut_power NODE...: the ioctl is FS_IOC_SHUTDOWN without a flush.
 cut_power() {
   signal STOP "$@"
   for node; do
     ip link set "v$node" nomaster
-    mountpoint -q "data/$node"
+    need_disk "$node"
     python3 -Sc 'import fcntl, os, struct, sys
 fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY), 0x8004587D, struct.pack("I", 2))' "data/$node"
   done
@@ -221,7 +238,7 @@ restore_power() {
 
 # Both commands end with ENOSPC. The second takes the blocks that the first has left.
 fill_disk() {
-  mountpoint -q "data/$1"
+  need_disk "$1"
   allow_exit "$1"
   fallocate -l 4G "data/$1/filler" 2> /dev/null || true
   cat /dev/zero >> "data/$1/filler" 2> /dev/null || true

@@ -1,7 +1,9 @@
 """The script of an export does its faults for real, and says truly whether the bug showed."""
 import json
 import os
+import shutil
 import subprocess
+from pathlib import Path
 
 import test_main
 from commands_test import Toy
@@ -67,6 +69,33 @@ class Script(Toy):
         done = subprocess.run(["bash", self.top / "toy-bug/reproduce.sh"], text=True, capture_output=True,
                               env={**os.environ, "TMPDIR": str(self.top)})
         return done.returncode, done.stdout.splitlines()[-1]
+
+    def run_functions(self, lines, work="small disk"):
+        """Its folder is on a small file system of the test's own."""
+        shutil.copytree(Path(__file__).parents[3] / "controller/reproduce/script", self.top / "script")
+        for name in "system", "small disk":
+            (self.top / name).mkdir()
+        (self.top / "try.sh").write_text(f"source script/cluster.sh\ncreate_nodes n1\n{lines}\ntrap - EXIT")
+        outer = "mount -t tmpfs -o size=4m none 'small disk' && bash try.sh"
+        return subprocess.run(["unshare", "--mount", "sh", "-c", outer], cwd=self.top, text=True,
+                              env={**os.environ, "TMPDIR": str(self.top / work), "LC_ALL": "C"},
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+    def test_a_node_of_an_image_writes_only_to_its_own_file_systems(self):
+        said = self.run_functions(f"protect_files\ninside n1 touch data/n1/a {self.top}/{{,'small disk'}}/b")
+        self.assertEqual(said.count("/b': Read-only"), 2, said)
+        self.assertNotIn("data/n1/a'", said)
+
+    def test_shared_memory_ends_with_the_script(self):
+        ipc, device = self.run_functions("readlink /proc/self/ns/ipc; stat -c %d /dev/shm").split()[-2:]
+        self.assertNotEqual(ipc, os.readlink("/proc/self/ns/ipc"))
+        self.assertNotEqual(int(device), os.stat("/dev/shm").st_dev)
+
+    def test_only_the_disk_of_a_node_is_filled(self):
+        self.assertIn("n1 has no disk of its own", self.run_functions("fill_disk n1 || true"))
+
+    def test_it_stops_without_a_folder(self):
+        self.assertIn("cannot create its folder", self.run_functions("", work="absent"))
 
     def test_a_power_loss_drops_what_a_kill_keeps(self):
         self.run_store(POWER)
