@@ -98,6 +98,7 @@ class Exporter {
       add_folder(run_.directory / report::file_names::kSavedData, report::file_names::kSavedData,
                  Private::kData);
     Redactor redactor = learn();
+    if (lacks_commands()) withhold_options(redactor);
     contents_.included = {kIssueFile, report::file_names::kReport, report::file_names::kPlanGiven};
     Status status = write_files(redactor);
     if (status.ok() && !is_included_) status = keep_public(run_, with_);
@@ -106,7 +107,7 @@ class Exporter {
     if (system_ && calls_.empty())
       contents_.notes.emplace_back(
           "the text shows no real requests, because the client reported none. See `calls` in "
-          "docs/formats/system.md");
+          "docs/formats/client.md");
     list_left_out();
     if (status.ok()) status = write_script_and_text(issue_of(shrunk, redactor));
     return status.ok() ? Result<Contents>(contents_) : status.error();
@@ -116,6 +117,9 @@ class Exporter {
   struct File {
     fs::path from;
     std::optional<Private> kind;
+    bool is_mentioned = false;  ///< by a program or a setting that the export has
+
+    [[nodiscard]] bool is_unrelated() const { return kind == Private::kFiles && !is_mentioned; }
   };
 
   std::optional<ShrinkResult> take_shrunk() {
@@ -252,11 +256,15 @@ class Exporter {
     const std::set<fs::path> starting = files_named_by(settings, words, open);
     const std::set<fs::path> of_commands =
         files_named_by(tree.member("commands"), words, open, /*by_any_word=*/true);
+    const std::set<fs::path> mentioned = files_mentioned_in(starting, open);
     for (const auto& [path, from] : open) {
       File& file = files_.at(env::kSystemCopy / path);
       file.kind = starting.contains(path)      ? kind_of_named(from)
                   : of_commands.contains(path) ? Private::kCommands
                                                : Private::kFiles;
+      file.is_mentioned = mentioned.contains(path);
+      if (file.kind == Private::kFiles && file.is_mentioned)
+        file.kind = kind_of_named(from).value_or(Private::kFiles);
       // The project of a compose file in this folder.
       if (file.kind == Private::kFiles && system_->source && outside_.empty() &&
           with_.contains(Private::kApplication))
@@ -279,7 +287,7 @@ class Exporter {
     std::size_t others = 0;
     for (const auto& [to, file] : files_) {
       // Only the sender sees them, because a name can be private too.
-      if (file.kind == Private::kFiles && is_left_out(file) && ++others <= kOtherFilesNamedMax)
+      if (file.is_unrelated() && is_left_out(file) && ++others <= kOtherFilesNamedMax)
         contents_.notes.push_back(fmt::format(
             "{} was left out. If the nodes or the client need it, add --with files", to.string()));
     }
@@ -332,6 +340,15 @@ class Exporter {
     return redactor;
   }
 
+  void withhold_options(Redactor& redactor) {
+    Words values = env::words_without_node(*system_, run_.plan.system);
+    for (const std::string& name : options_of_commands(read_yaml(system_->text, "").value().value)) {
+      redactor.learn_token(values[name]);
+      run_.plan.system.options.erase(name);
+      contents_.missing.push_back(fmt::format("The option {}, which only the commands use", name));
+    }
+  }
+
   /// The second guard, for what a public file or a request repeats.
   void learn_from_the_rest(Redactor& redactor) const {
     for (const auto& [to, file] : files_) {
@@ -364,7 +381,7 @@ class Exporter {
       const bool is_named =
           file.kind != Private::kApplication || kind_of(file.from) || !is_within(to, place_of(outside_));
       lacks_application = lacks_application || (is_left_out(file) && !is_named);
-      if (is_left_out(file) && is_named && file.kind != Private::kFiles)
+      if (is_left_out(file) && is_named && !file.is_unrelated())
         contents_.missing.push_back(
             fmt::format("{}, which was left out (--with {})", to.string(), to_text(*file.kind)));
       if (is_left_out(file)) continue;

@@ -25,7 +25,8 @@ std::string wrong_writes_text(const Value& details) {
     if (counts == nullptr) continue;
     std::vector<std::string> places;
     for (const auto& [place, count] : *counts)
-      places.push_back(fmt::format("{} in {}", to_text(count), place));
+      places.push_back(
+          fmt::format("{} in {}", to_text(count), place == kReadPlace ? "the output of `read`" : place));
     // The right one comes first, and is only for comparison.
     writes.insert(writes.begin(), fmt::format("the write {} is {}, with {}", detail_text(example, "mark"),
                                               detail_text(example, "state"), fmt::join(places, ", ")));

@@ -3,6 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/reproduce/redactor.h"
 #include "controller/systems/credentials.h"
 #include "os/files.h"
 
@@ -179,8 +180,44 @@ std::set<fs::path> files_named_by(const Value& settings, const Words& words,
   return {found.begin(), found.end()};
 }
 
+std::set<fs::path> files_mentioned_in(const std::set<fs::path>& readers,
+                                      const std::map<fs::path, fs::path>& files) {
+  std::set<fs::path> found;
+  for (const fs::path& reader : readers) {
+    // Even the names in a private file are private.
+    if (kind_of_named(files.at(reader))) continue;
+    const std::string code = read_program(files.at(reader)).code;
+    for (const auto& [path, file] : files) {
+      if (path.has_extension() && names_path(code, path)) found.insert(path);
+    }
+  }
+  return found;
+}
+
+std::set<std::string> options_of_commands(Value system) {
+  // Ordeal reads these itself, to reach the nodes.
+  static const std::set<std::string> built_in = {"hostname", "https", "path", "port", "status"};
+  const std::string commands = texts_in(system.member("commands"));
+  system.as_map()->erase("commands");
+  const std::string rest = texts_in(system);
+  std::set<std::string> names;
+  const Value::Map* options = system.member("options").as_map();
+  if (options == nullptr) return names;
+  for (const auto& [name, values] : *options) {
+    const Words blank = {{name, ""}};
+    const auto is_used_in = [&](const std::string& text) {
+      return fill_in(text, blank) != fill_in(text, {});
+    };
+    const bool is_secret = values.as_map() != nullptr;  // Its declaration has no value.
+    if (!is_secret && !built_in.contains(name) && is_used_in(commands) && !is_used_in(rest))
+      names.insert(name);
+  }
+  return names;
+}
+
 std::string print_without_commands(Value system) {
   Value::Map& keys = *system.as_map();
+  for (const std::string& name : options_of_commands(system)) (*keys["options"].as_map())[name] = kRedacted;
   if (Value::Map* commands = keys.contains("commands") ? keys["commands"].as_map() : nullptr) {
     const Value::Map all = std::exchange(*commands, {});
     for (const char* name : {"setup", "write", "read", "test"}) {

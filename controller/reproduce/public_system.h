@@ -32,8 +32,17 @@ namespace ordeal::reproduce {
     const Value& settings, const Words& words,
     const std::map<std::filesystem::path, std::filesystem::path>& files, bool by_any_word = false);
 
+/// The `files` of any kind whose paths one of the `readers` mentions. Requires: `files` has each reader.
+[[nodiscard]] std::set<std::filesystem::path> files_mentioned_in(
+    const std::set<std::filesystem::path>& readers,
+    const std::map<std::filesystem::path, std::filesystem::path>& files);
+
+/// The options of a system.yaml that only its `commands` use. Their values are as private as the commands.
+[[nodiscard]] std::set<std::string> options_of_commands(Value system);
+
 /// The tree of a system.yaml as YAML without comments. Each of its `commands` is a program that does not
-/// exist, so that a run stops until the receiver has supplied it.
+/// exist, so that a run stops until the receiver has supplied it. The options of the commands lose their
+/// values.
 [[nodiscard]] std::string print_without_commands(Value system);
 
 }  // namespace ordeal::reproduce

@@ -32,6 +32,16 @@ bool ends_as_credential(std::string_view name) {
          std::ranges::any_of(kEndings, [&](const char* end) { return lower.ends_with(end); });
 }
 
+/// The keys of AWS, Google, GitHub, GitLab, npm, OpenAI, Stripe and Slack need no name to be recognised.
+bool has_issuer_prefix(std::string_view word) {
+  constexpr std::size_t kIssuedBytesMin = 20;
+  static constexpr std::array kPrefixes = {"AKIA",     "AIza",   "ghp_",  "ghs_",     "github_pat_",
+                                           "glpat-",   "npm_",   "sk-",   "rk_live_", "sk_live_",
+                                           "sk_test_", "whsec_", "xoxb-", "xoxp-"};
+  return word.size() >= kIssuedBytesMin &&
+         std::ranges::any_of(kPrefixes, [&](const char* prefix) { return word.starts_with(prefix); });
+}
+
 /// The words that closely follow a credential's name in any syntax, and the long ones of a URL.
 std::vector<std::string_view> tokens_in(std::string_view line, bool is_program) {
   constexpr std::size_t kUrlTokenBytes = 16;
@@ -48,7 +58,8 @@ std::vector<std::string_view> tokens_in(std::string_view line, bool is_program) 
     // Not a file, a host, a variable, or a method such as scram-sha-256.
     const bool is_name = word.find_first_of(".$") != std::string_view::npos || word.starts_with("scram-") ||
                          ends_as_credential(word);
-    if (((expected-- > 0 && is_literal && before != '/') || is_in_url) && !is_name) tokens.push_back(word);
+    if (((expected-- > 0 && is_literal && before != '/') || is_in_url || has_issuer_prefix(word)) && !is_name)
+      tokens.push_back(word);
     if (ends_as_credential(word) || (word == "key" && (before == '?' || before == '&'))) expected = 1;
     // A user's name may come first.
     if (ascii_lower(word).ends_with("auth") || word.ends_with("login")) expected = 2;

@@ -43,7 +43,7 @@ FILES = {".env": "LICENCE=env-0815-quince\nTOY_TOKEN=declared-0815-quince\n",
          "values.yaml": "dbPassword: values-0815-quince\n", "orders.db": "data-0815-quince",
          "tls.pem": "-----BEGIN PRIVATE KEY-----\r\nkey-0815-quince\r\n"}
 WRITE = ('curl -fsS -i -c jar -H "X-Api-Key: header-0815-quince" -b "sid=cookie-0815-quince" '
-         '-H "X-Note: $TOY_TOKEN" "$URL" -d "$MARK"')
+         '-H "X-Note: $TOY_TOKEN {{shop}} {{till}}" "$URL" -d "$MARK"')
 KILL = {"at": "1s", "for": "300ms", "fault": "kill"}
 SCRIPT = {"reproduce.sh", "cluster.sh", "load.py", "symptoms.py", "load.json", "operations.jsonl"}
 RELEASE = Path(__file__).parents[2] / "compatibility/0.4/ba5029ff"
@@ -79,13 +79,14 @@ class Toy(unittest.TestCase):
 
     def run_toy(self, expected=1, write=WRITE, time_limit="2s", **faults):
         system = {"version": 1, "name": "toy", "nodes": 1,
-                  "options": {"port": 8080, "token": {"secret": True, "env": "TOY_TOKEN"}},
+                  "options": {"port": 8080, "shop": "medlar", "till": "none",
+                              "token": {"secret": True, "env": "TOY_TOKEN"}},
                   "commands": {"write": write, "read": 'curl -fsS "$URL"', "footprint": {"read": 1}},
                   "node": {"processes": {"web": ["/usr/bin/python3", "-S", "{{folder}}/server.py"]}},
                   "plan": {"time_limit": time_limit, "expect": {"recovery": "2s", "operations": 3},
                            "faults": faults or {"events": [KILL]}}}
         (self.top / "toy/system.yaml").write_text(json.dumps(system))
-        return self.ordeal(expected, "run", "--system", "toy")
+        return self.ordeal(expected, "run", "--system", "toy", "--set", "till=sloe")
 
 
 class Short(Toy):
@@ -94,7 +95,8 @@ class Short(Toy):
         self.assertIn("must supply: The commands", self.ordeal(0, "export", "store/latest", "-o", "plain"))
         for name, text in texts_in(self.top / "plain").items():
             if name != "server.py":
-                self.assertEqual(re.findall("curl|stored with|started again|quince", text), [], name)
+                self.assertEqual(re.findall(r"curl|stored with|started again|quince|medlar|\bsloe\b", text),
+                                 [], name)
         self.assertIn("add --with commands", self.ordeal(254, "export", "store/latest", "--verify"))
         said = self.ordeal(0, "export", "store/latest", "--with=commands", "--with=logs", "--with=replies")
         for name in FILES:
@@ -188,6 +190,16 @@ class Stored(Toy):
         self.assertEqual(self.leaks("logs"), {"log"})
         self.assertEqual(self.leaks("replies"), {"error", "body"})
         self.assertEqual(self.leaks("logs", "replies"), {"log", "error", "body", "quote"})
+
+    def test_the_receiver_is_told_of_files_that_a_program_reads(self):
+        self.append("system/client.py", 'FILES = ["limits.json", "users.csv"]\n')
+        for name in "limits.json", "users.csv", "plans.json":
+            self.append(f"system/{name}", f"a quince-{name}")
+        self.assertEqual(self.leaks(), set())
+        supply = (self.top / "out/issue.md").read_text().split("You must supply")[1]
+        self.assertIn("limits.json, which was left out (--with files)", supply)
+        self.assertNotIn("plans.json", supply)
+        self.assertEqual(self.leaks("rows"), {"users"})
 
     def test_rows_need_their_flag(self):
         example = {"mark": "m1", "state": "lost", "counts": {"users": 1}, "rows": {"users": ["quince-row"]}}

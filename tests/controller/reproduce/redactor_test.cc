@@ -66,7 +66,7 @@ TEST(Redactor, MasksOnlyLiteralPasswordsOfAProgram) {
 TEST(Redactor, FindsATokenInAnySyntax) {
   for (const char* text :
        {"masterauth quince0815", "get('API_TOKEN', 'quince0815')", "auth=('clerk', 'quince0815')",
-        "<password>quince0815</password>", "GET /?key=quince0815",
+        "<password>quince0815</password>", "GET /?key=quince0815", "stripe: {key: sk_test_quince0815quince}",
         "http://db https://example.org/hooks/quince0815quince0815"}) {
     Redactor redactor("/run", {});
     redactor.learn_literals(text, /*is_program=*/false);
