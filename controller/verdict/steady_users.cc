@@ -94,14 +94,23 @@ std::optional<double> SteadyUsers::share_served(const FaultRecord& fault) const 
   if (!fault.began) return std::nullopt;
   Curve sum(kCurveMoments);
   int nodes = 0;
+  int unasked = 0;  // although they take load, and the fault has spared them
+  bool only_targets_were_asked = true;
   for (const auto& [node, requests] : nodes_) {
     const Curve curve = curve_of_node(requests, fault);
     nodes += curve.empty() ? 0 : 1;
+    if (std::ranges::count(fault.nodes, node) == 0) {
+      only_targets_were_asked = only_targets_were_asked && curve.empty();
+      unasked += curve.empty() && std::ranges::any_of(requests, &Request::is_of_load) ? 1 : 0;
+    }
     for (std::size_t i = 0; i < curve.size(); ++i)
       sum[i] = has_standbys_ ? std::max(sum[i], curve[i]) : sum[i] + curve[i];
   }
   if (nodes == 0) return std::nullopt;
-  return std::accumulate(sum.begin(), sum.end(), 0.0) / kCurveMoments / (has_standbys_ ? 1 : nodes);
+  const double served = std::accumulate(sum.begin(), sum.end(), 0.0) / kCurveMoments;
+  if (has_standbys_) return served;
+  // Clients that choose a node at random may all hang at a paused one. That says nothing against the others.
+  return only_targets_were_asked ? (served + unasked) / (nodes + unasked) : served / nodes;
 }
 
 /// A cumulative sum (Page, 1954): it rises while more requests are refused than usual, and peaks where that

@@ -151,22 +151,25 @@ TEST(Evidence, DataThatWasNotReadIsNotOk) {
   }
 }
 
+void expect_true_table(std::uint64_t seed, bool prints) {
+  const ShopScenario scenario = draw_shop(seed % 2 == 0 ? Trait::kPlain : Trait::kWarmsUp, seed);
+  const campaign::RunResult run = run_shop(scenario, seed);
+  if (prints) print_run(scenario.plan, run);
+  for (const report::RoundResult& round : run.verdict.rounds) {
+    SCOPED_TRACE(fmt::format("seed {}, {}", seed, round.fault));
+    const bool is_database = round.fault.ends_with("db-1");
+    const double share = is_database ? 0 : round.fault.ends_with("worker-1") ? 1 : 0.5;
+    Duration recovery = round.fault.starts_with("kill") ? scenario.restart_delay : Duration();
+    if (is_database && scenario.trait == Trait::kWarmsUp) recovery += scenario.period;
+    EXPECT_NEAR(round.served_share.value_or(-1), share, 0.1);
+    EXPECT_NEAR(round.recovered_in.value_or(seconds(-9)).seconds(), recovery.seconds(), 1);
+  }
+}
+
 TEST(Evidence, TheTableShowsWhatSteadyUsersWouldHaveMet) {
   const auto [first, last] = seeds_to_try();
-  for (std::uint64_t seed = first; seed <= last; seed += 51) {
-    const ShopScenario scenario = draw_shop(seed % 2 == 0 ? Trait::kPlain : Trait::kWarmsUp, seed);
-    const campaign::RunResult run = run_shop(scenario, seed);
-    if (first == last) print_run(scenario.plan, run);
-    for (const report::RoundResult& round : run.verdict.rounds) {
-      SCOPED_TRACE(fmt::format("seed {}, {}", seed, round.fault));
-      const bool is_database = round.fault.ends_with("db-1");
-      const double share = is_database ? 0 : round.fault.ends_with("worker-1") ? 1 : 0.5;
-      Duration recovery = round.fault.starts_with("kill") ? scenario.restart_delay : Duration();
-      if (is_database && scenario.trait == Trait::kWarmsUp) recovery += scenario.period;
-      EXPECT_NEAR(round.served_share.value_or(-1), share, 0.1);
-      EXPECT_NEAR(round.recovered_in.value_or(seconds(-9)).seconds(), recovery.seconds(), 1);
-    }
-  }
+  for (std::uint64_t seed = first; seed <= last; seed += 51) expect_true_table(seed, first == last);
+  expect_true_table(9130, /*prints=*/false);  // All clients hang at one web server.
 }
 
 TEST(Evidence, ErrorsDifferByTheirStatusButNotByTheirAddressOrDuration) {
