@@ -18,6 +18,18 @@ std::string card_words(const FaultRequest& card) {
                      card.to.empty() ? "" : "→", card.to);
 }
 
+/// A restart clears what a component has leaked in the faults of its dependencies. So the restarts of callers
+/// come first, and leaks add up over the other rounds.
+std::vector<FaultRequest> earliest_cards(const std::vector<FaultRequest>& cards, const Checkup& seen) {
+  std::vector<FaultRequest> restarts = cards;
+  std::erase_if(restarts, [&](const FaultRequest& card) {
+    const auto is_caller = [&](const auto& connection) { return connection.first == card.role; };
+    return (card.fault != "kill" && card.fault != "shutdown") ||
+           std::ranges::none_of(seen.connections, is_caller);
+  });
+  return restarts.empty() ? cards : restarts;
+}
+
 }  // namespace
 
 RandomRounds::RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally,
@@ -84,8 +96,7 @@ bool RandomRounds::holds_load() const {
 }
 
 bool RandomRounds::begin_next(MonotonicTime now) {
-  const std::vector<FaultRequest> cards =
-      random_.follows_dependencies ? untried() : std::vector<FaultRequest>();
+  std::vector<FaultRequest> cards = random_.follows_dependencies ? untried() : std::vector<FaultRequest>();
   std::vector<DueFault> drawn = draws_.take(random_.gap_max);
   if (drawn.empty()) return false;
   draws_.random_ended(Duration());
@@ -96,6 +107,8 @@ bool RandomRounds::begin_next(MonotonicTime now) {
     return !random_.overtime || begin_outage(now);
   }
   due_ = std::move(drawn.front());
+  // A plan that ends at its time limit would play little else.
+  if (random_.overtime) cards = earliest_cards(cards, examiner_.health().learned());
   if (!cards.empty()) due_.request = tried_.emplace_back(rng_.pick(cards));
   is_long_ = false;
   begin_round(now);

@@ -119,6 +119,14 @@ TEST(Evidence, ALongOutageComesLastAndHasItsOwnName) {
   EXPECT_EQ(std::ranges::count(record.unchecked, "longer-faults", &Unchecked::code), 1);
 }
 
+TEST(Evidence, NoRestartOfACallerClearsWhatItHasLeaked) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    ShopScenario scenario = draw_shop(Trait::kBacksOff, seed);
+    scenario.plan.time_limit = seconds(200);
+    EXPECT_EQ(run_shop(scenario, seed).verdict.rounds.at(2).name, "kill db") << seed;
+  }
+}
+
 TEST(Evidence, ALongOutageHasItsLongerLimitAlsoOnABusyMachine) {
   ShopScenario scenario = draw_shop(Trait::kBacksOff, 1);
   scenario.is_busy = true;
