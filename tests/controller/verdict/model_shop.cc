@@ -99,7 +99,7 @@ ShopScenario draw_shop(Trait trait, std::uint64_t seed) {
 
 ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duration now) {
   if (paused_.contains(asked) || paused_.contains(kDatabase)) return {ModelAnswer::Kind::kSilence};
-  const ModelAnswer refusal = shop_refusal(500, now);
+  ModelAnswer refusal = shop_refusal(500, now);
   const bool serves = runs(asked, now) && runs(kDatabase, now);
   const bool reads = serves && !suffers(Trait::kReadsStayDown) &&
                      !(suffers(Trait::kReadsStayDownAtOne) && asked == NodeId(2));
