@@ -1,12 +1,11 @@
 #pragma once
-// Compares the refusals of two runs of the same system. Errors count as the same if they differ only in what
-// changes from request to request, such as an address, a mark or a duration.
+// Compares the refusals of two runs of the same system.
 
 #include "checkers/history_table.h"
+#include "controller/run/same_error.h"
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace ordeal::verdict {
@@ -15,8 +14,6 @@ struct Refusal {
   std::string error;           ///< one example
   std::int64_t percent = 100;  ///< of the requests
 };
-
-[[nodiscard]] bool is_same_error(std::string_view a, std::string_view b);
 
 /// Of the clients' requests that ended between these times, the most frequent first. Those that came in one
 /// short burst are left out.

@@ -7,6 +7,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
+#include "controller/run/same_error.h"
 #include "controller/systems/commands/command_shell.h"
 #include "controller/systems/commands/databases.h"
 #include "controller/systems/credentials.h"
@@ -240,7 +241,8 @@ class CommandClient {
     // The first may have been refused by chance.
     if (!result.ok() && result.is_bounded) result = read_mark(shell, 0, deadline);
     const std::string* usual = request.member("absent").as_string();
-    if (!result.is_bounded || (!result.ok() && usual != nullptr && *usual != refusal_of(shell, result, 0)))
+    if (!result.is_bounded ||
+        (!result.ok() && usual != nullptr && !is_same_error(*usual, refusal_of(shell, result, 0))))
       return Error{ErrorCode::kUnavailable, result.error()};
     return result;
   }
@@ -268,7 +270,8 @@ class CommandClient {
       if (os::monotonic_now() > enough) break;
       CommandResult result = read_mark(shell, number, deadline);
       const auto is_refused = [&] {
-        return !result.ok() && refusal_of(shell, result, number) != refusal_of(shell, absent, 0);
+        return !result.ok() &&
+               !is_same_error(refusal_of(shell, result, number), refusal_of(shell, absent, 0));
       };
       for (auto pause = kReadPauseMin; is_refused() && result.is_bounded && pause <= kReadPauseMax;
            pause *= 2) {

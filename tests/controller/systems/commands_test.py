@@ -109,6 +109,10 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         read = 'echo >> reads; test $(($(wc -l < reads) % 7)) != 0; curl -fsS "$URL/$MARK"'
         self.run_toy(0, {"write": WRITE, "read": read, "footprint": {"read": 1}})
 
+    def test_the_error_for_a_missing_mark_may_have_a_time(self):
+        read = 'curl -fs "$URL/$MARK" || { echo "$(date +%s.%N) not found on web-$$" >&2; exit 3; }'
+        self.run_toy(0, {"write": WRITE, "read": read, "footprint": {"read": 1}})
+
     def test_a_refused_read_is_no_missing_mark(self):
         # After the heal, two of three reads are refused.
         read = f"echo >> reads; test $(wc -l < setups) -le 2 || test $(($(wc -l < reads) % 3)) = 0; {READ}"

@@ -159,6 +159,18 @@ TEST(Evidence, DataThatWasNotReadIsNotOk) {
   }
 }
 
+TEST(Evidence, ARoundThatRecoveredHasNoGoodDataUnlessThatWasRead) {
+  std::ptrdiff_t recovered = 0;
+  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+    for (const report::RoundResult& round :
+         run_shop(draw_shop(Trait::kRandomPage, seed), seed).verdict.rounds) {
+      recovered += round.recovered_in ? 1 : 0;
+      EXPECT_FALSE(round.data_checked) << seed;
+    }
+  }
+  EXPECT_GT(recovered, 0);
+}
+
 void expect_true_table(std::uint64_t seed, bool prints) {
   const ShopScenario scenario = draw_shop(seed % 2 == 0 ? Trait::kPlain : Trait::kWarmsUp, seed);
   const campaign::RunResult run = run_shop(scenario, seed);
@@ -181,10 +193,10 @@ TEST(Evidence, TheTableShowsWhatSteadyUsersWouldHaveMet) {
 }
 
 TEST(Evidence, ErrorsDifferByTheirStatusButNotByTheirAddressOrDuration) {
-  EXPECT_TRUE(verdict::is_same_error("no reply from 10.0.0.1 port 80 after 404 ms",
-                                     "no reply from 10.0.0.2 port 80 after 7 ms"));
-  EXPECT_FALSE(verdict::is_same_error("the URL returned error: 429", "the URL returned error: 500"));
-  EXPECT_FALSE(verdict::is_same_error("exited with code 7", "exited with code 22"));
+  EXPECT_TRUE(is_same_error("no reply from 10.0.0.1 port 80 after 404 ms",
+                            "no reply from 10.0.0.2 port 80 after 7 ms"));
+  EXPECT_FALSE(is_same_error("the URL returned error: 429", "the URL returned error: 500"));
+  EXPECT_FALSE(is_same_error("exited with code 7", "exited with code 22"));
 }
 
 }  // namespace
