@@ -3,6 +3,8 @@ name: amdahl-limits-speedup
 claim:
   episodes: [S1b.E36]
   topic: Load and queues
+  question: If a tenth of a job is serial, do ten servers make it about 5.3 times as fast?
+  depends_on: whether its parts take equally long
   says: If a tenth of a job is serial, ten servers make it about 5.3 times as fast.
   form: when
   stance: not-in-episode

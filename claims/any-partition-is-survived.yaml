@@ -3,6 +3,8 @@ name: any-partition-is-survived
 claim:
   episodes: [S1b.E15]
   topic: Partitions and failures
+  question: Does Raft serve the clients of its followers in every shape of partition?
+  depends_on: whether clients try another node
   says: A Raft cluster serves the clients of its followers, whatever the shape of the partition.
   form: always
   stance: warns-against
@@ -20,7 +22,7 @@ claim:
     was cut off entirely. When only one of its links was cut, the two together served {served:one cut link}. The loss
     fell on the follower behind that link.
   piloted: true
-  changed: The first version lacked the partial partition, which the episode names.
+  changed: the experiment.
 setup: >-
   The leader of three Raft nodes is cut off in both directions, or is deaf, or loses only its link to one follower. A
   deaf leader's messages arrive, and those to it are lost. Requests to the two followers are counted from 3 s after the

@@ -4,6 +4,7 @@ claim:
   episodes: [S2.E19]
   related: [S1b.E06, S1b.E18, S1b.E24]
   topic: Retries, breakers and timeouts
+  question: Can exponential back-off with jitter end a retry storm?
   says: Exponential back-off with jitter can end a retry storm.
   form: can
   stance: asserts
@@ -21,9 +22,7 @@ claim:
     from 1 s and {at-once} without. While new clients kept arriving, back-off served {served:new clients keep
     arriving}, and a retry budget {budget}.
   piloted: true
-  changed: >-
-    The fixed clients and the listing's delays were added. The statement was weakened from “ends” to “can end”,
-    because the episode tells of one outage.
+  changed: the question.
 setup: >-
   One server can answer 200 requests a second and gets 120. A client waits 100 ms for an answer and tries up to three
   times, with the delays of the episode's listing. The server is frozen for 1 s. It then has a backlog, so new requests

@@ -3,6 +3,8 @@ name: bandwidth-bounds-goodput
 claim:
   episodes: [S1.E07]
   topic: Load and queues
+  question: Does the bandwidth of slow links set the rate of writes?
+  depends_on: the delay of the links
   says: The bandwidth of slow links sets the rate of writes.
   form: when
   stance: not-in-episode

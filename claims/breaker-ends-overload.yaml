@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E17]
   related: [S1b.E21]
   topic: Retries, breakers and timeouts
+  question: Can a circuit breaker prevent a lasting outage?
+  depends_on: how long it stays open
   says: A circuit breaker can prevent a lasting outage.
   form: can
   stance: asserts
@@ -20,7 +22,7 @@ claim:
     After a stall at 60 % load, with a timeout of 100 ms and three attempts, one server served {served:60 % load} of its
     requests behind a breaker that opens for 2 s, and {none} without. At 90 % load the breaker was enough in only {served.within:90 % load}.
   piloted: true
-  changed: The load of 90 % was added.
+  changed: the experiment.
 setup: >-
   One server can answer 200 requests a second and gets 120 or 180. A client waits 100 ms for an answer and tries up to
   three times. The server is frozen for 1 s. It then has a backlog, so new requests time out and are sent again. A

@@ -4,6 +4,7 @@ claim:
   episodes: [S2.E17]
   related: [S1b.E19]
   topic: Retries, breakers and timeouts
+  question: Is a circuit breaker always harmless?
   says: A circuit breaker never makes things worse.
   form: always
   stance: not-in-episode

@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E18]
   related: [S1b.E22]
   topic: Retries, breakers and timeouts
+  question: Does a limit for each dependency help when one of them stalls?
+  depends_on: the timeout
   says: A limit for each dependency keeps one stalled dependency from stopping everything.
   form: when
   stance: asserts

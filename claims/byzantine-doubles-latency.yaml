@@ -4,6 +4,8 @@ claim:
   episodes: [S1.E11]
   related: [S1b.E14]
   topic: Byzantine faults
+  question: Does Byzantine agreement double the latency of a write?
+  depends_on: whether you compare with Raft's leader or a follower
   says: Byzantine agreement doubles the latency of a write.
   form: when
   stance: not-in-episode

@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E11]
   related: [S1b.E14]
   topic: Byzantine faults
+  question: Do Tendermint's messages grow with the square of its nodes?
   says: Tendermint needs messages in proportion to the square of the nodes.
   form: when
   stance: not-in-episode

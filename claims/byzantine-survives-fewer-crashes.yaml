@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E11]
   related: [S1b.E14]
   topic: Byzantine faults
+  question: Do seven Byzantine replicas survive fewer crashes than seven of Raft?
   says: Byzantine consensus needs 3f + 1 replicas for f failures.
   form: when
   stance: asserts

@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E27]
   related: [S1b.E31]
   topic: Caches and shards
+  question: Does writing through a cache keep it correct?
+  depends_on: whether each key always uses the same cache
   says: Writing through a cache keeps it correct.
   form: always
   stance: not-in-episode

@@ -3,6 +3,7 @@ name: causes-need-tracking
 claim:
   episodes: [S1.E14]
   topic: Consistency
+  question: Can a replicated store show an effect before its cause?
   says: In a replicated store, an effect can become visible before its cause.
   form: can
   stance: not-in-episode

@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E05]
   topic: Load and queues
+  question: Is 71 % the load at which a server begins to collapse?
   says: A server is stable at 70 % load, and begins to collapse at 71 %.
   form: always
   stance: asserts
@@ -20,7 +21,7 @@ claim:
     The transition is real, but 71 % is not a constant. With a timeout of 100 ms and three attempts, one server that
     needs a random 5 ms on average collapsed within a minute in {stable.outside} at 70 % load and in {falls.within} at 71 %.
   piloted: true
-  changed: The first version had no timeouts, so it could not collapse at any load.
+  changed: the experiment.
 setup: >-
   One server handles one request at a time, in 5 ms on average, so it can answer 200 a second. It gets 140 or 142 a
   second at random times, and no fault. A client waits 100 ms for an answer and tries up to three times. The server has

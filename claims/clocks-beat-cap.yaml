@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E09]
   related: [S1b.E13]
   topic: Consistency
+  question: Do exact clocks let a consistent store answer every client in a partition?
   says: With exact clocks and commit wait, a consistent store can answer every client in a partition.
   form: can
   stance: not-in-episode

@@ -3,6 +3,7 @@ name: clocks-can-order-writes
 claim:
   episodes: [S1.E03]
   topic: Clocks and locks
+  question: Can wall clocks always tell which write came last?
   says: Wall-clock timestamps are good enough to decide which write came last.
   form: always
   stance: not-in-episode
@@ -19,9 +20,7 @@ claim:
     On CRDT nodes whose wall clocks jump by 30 s, a value beat the write that replaced it in {lost}, and with hybrid
     clocks in {hybrid}. Across a partition, even hybrid clocks let the earlier write win in {apart}.
   piloted: true
-  changed: >-
-    One control became a cluster of one node, the check was narrowed to one checker, and the control with a partition
-    was added.
+  changed: the experiment.
 setup: >-
   Five nodes keep last-writer-wins registers, stamped with the wall clock. Twice, the clocks of a minority jump 30 s
   ahead. In the simulator, all clocks also start up to 10 s apart. A checker looks for a write that lost to one that it

@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E05]
   topic: Load and queues
+  question: Can a server collapse below its capacity, without any fault?
   says: A server can collapse below its capacity, without any fault.
   form: can
   stance: asserts

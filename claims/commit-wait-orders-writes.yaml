@@ -3,6 +3,8 @@ name: commit-wait-orders-writes
 claim:
   episodes: [S1.E03]
   topic: Clocks and locks
+  question: Does waiting out the clock error make timestamps safe?
+  depends_on: whether the wait covers the distance between any two clocks
   says: Waiting out the clock error makes timestamps safe.
   form: always
   stance: not-in-episode

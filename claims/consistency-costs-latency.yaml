@@ -4,6 +4,8 @@ claim:
   episodes: [S1.E09]
   related: [S1b.E16]
   topic: Consistency
+  question: Does strong consistency cost much latency, even without a partition?
+  depends_on: the distance between the nodes
   says: Strong consistency costs latency even without a partition.
   form: when
   stance: asserts

@@ -3,6 +3,7 @@ name: crash-tolerance-is-enough
 claim:
   episodes: [S1.E11]
   topic: Partitions and failures
+  question: Without an adversary, is tolerating crashes enough to keep data safe?
   says: Without an adversary, tolerating crashes is enough to keep data safe.
   form: always
   stance: not-in-episode

@@ -3,6 +3,7 @@ name: crdts-keep-promises
 claim:
   episodes: [S1.E15]
   topic: Consistency
+  question: Do CRDTs keep every application correct through a partition?
   says: With CRDTs, an application stays correct through a partition.
   form: always
   stance: warns-against

@@ -4,6 +4,9 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E35]
   topic: Load and queues
+  question: Does throughput peak and then fall as nodes are added?
+  depends_on: whether every node talks to every other
+  illustration: true
   says: Throughput follows the Universal Scalability Law, so it peaks and then falls as nodes are added.
   form: when
   stance: asserts

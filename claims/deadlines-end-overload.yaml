@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E20]
   related: [S1b.E23]
   topic: Retries, breakers and timeouts
+  question: Does passing deadlines on to the server end a retry storm?
+  depends_on: whether requests expire while they are served
   says: At 60 % load, passing the client's deadline on to the server ends a retry storm.
   form: when
   stance: not-in-episode

@@ -4,6 +4,8 @@ claim:
   episodes: [S1.E09]
   related: [S1b.E14]
   topic: Consensus
+  question: Does a failure detector let consensus end after a process has failed?
+  depends_on: whether its timeout grows
   says: With a failure detector, consensus ends in practice although a process has failed.
   form: always
   stance: asserts

@@ -3,6 +3,7 @@ name: distance-sets-latency
 claim:
   episodes: [S1.E02]
   topic: Consensus
+  question: Does a write by consensus take a round trip to a majority?
   says: A write by consensus takes at least one round trip to a majority.
   form: when
   stance: not-in-episode

@@ -3,6 +3,8 @@ name: divided-limits-refuse
 claim:
   episodes: [S1b.E19]
   topic: Load balancing
+  question: Does a rate limit that is divided among nodes refuse traffic below the total?
+  depends_on: how evenly clients spread
   says: A rate limit that is divided among nodes refuses traffic below the total.
   form: when
   stance: not-in-episode

@@ -3,6 +3,7 @@ name: duel-never-decides
 claim:
   episodes: [S1b.E14, S1.E09]
   topic: Consensus
+  question: Can competing proposers stall consensus, with no crash and no lost message?
   says: Proposers that keep competing can stall consensus, with no crash and no lost message.
   form: can
   stance: not-in-episode

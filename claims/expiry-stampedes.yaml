@@ -3,6 +3,8 @@ name: expiry-stampedes
 claim:
   episodes: [S2.E27, S1b.E17]
   topic: Caches and shards
+  question: When a popular cache entry expires, do its requests flood the database?
+  depends_on: how slow the database is
   says: When a popular cache entry expires, the requests for it flood the database.
   form: when
   stance: not-in-episode

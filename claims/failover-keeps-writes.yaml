@@ -4,6 +4,7 @@ claim:
   episodes: [S1b.E15]
   related: [S1b.E30]
   topic: Partitions and failures
+  question: Does automatic failover always keep acknowledged writes?
   says: A store with automatic failover keeps the writes that it has acknowledged.
   form: always
   stance: not-in-episode
@@ -19,9 +20,7 @@ claim:
     When its primary was cut off and replaced, Redis with Sentinel lost acknowledged writes in {lost}, and etcd in
     {etcd}.
   piloted: true
-  changed: >-
-    The load now waits until the Sentinels know the replicas, and a control shows the failover. Before that, most runs
-    had none.
+  changed: the experiment.
 setup: >-
   Three nodes of Redis with Sentinel add elements to sets. The primary is cut off from its peers for 8 s, while clients
   can still reach it. A checker looks for an acknowledged element that is gone. The control does the same to etcd's

@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E08]
   related: [S1b.E17]
   topic: Load balancing
+  question: Can picking the emptiest server be worse than picking at random?
   says: Always picking the emptiest server can be worse than picking at random.
   form: can
   stance: asserts
@@ -20,9 +21,7 @@ claim:
     With nine servers at 80 % load, picking the emptiest by counts that are ten service times old gave {stale} the
     latency of a random choice. With current counts it gave {fresh}.
   piloted: true
-  changed: >-
-    The first theory predicted a ratio of 6. It assumed that ties always go to the same server, but this balancer breaks
-    them at random.
+  changed: the experiment.
 setup: >-
   Nine servers each handle one request at a time, in 20 ms on average, at 80 % load. A load balancer sends each request
   to the server with the fewest open requests. Its counts are either current or refreshed every 200 ms. We compare the

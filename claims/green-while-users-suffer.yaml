@@ -3,6 +3,7 @@ name: green-while-users-suffer
 claim:
   episodes: [S1b.E08]
   topic: Partitions and failures
+  question: Can every health check pass while clients suffer?
   says: Every health check can pass while clients suffer.
   form: can
   stance: asserts

@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E26]
   related: [S1b.E29]
   topic: Caches and shards
+  question: With a good hash function, do more shards give more throughput?
+  depends_on: how popular the hottest key is
   says: With a good hash function, more shards give more throughput.
   form: always
   stance: not-in-episode
@@ -20,7 +22,7 @@ claim:
     With 64 clients, eight shards gave {even} the throughput of two with equally popular keys, but {hot} when one key
     got about 40 % of the requests.
   piloted: true
-  changed: The number of keys rose from 256 to 640 after a control had failed.
+  changed: the experiment.
 setup: >-
   Each shard is a server that can answer 100 requests a second. A hash of the key picks the shard. 64 clients read 640
   keys as fast as they get answers. The keys are either equally popular, or follow a Zipf distribution with one hot key.

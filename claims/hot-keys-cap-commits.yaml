@@ -3,6 +3,7 @@ name: hot-keys-cap-commits
 claim:
   episodes: [S1b.E35]
   topic: Transactions
+  question: Does two-phase commit limit a hot key to one commit for each round trip?
   says: With two-phase commit, more clients cannot push a hot key past one commit for each round trip.
   form: when
   stance: not-in-episode

@@ -3,6 +3,7 @@ name: jitter-breaks-waves
 claim:
   episodes: [S2.E19]
   topic: Retries, breakers and timeouts
+  question: Does the episode's back-off listing spread retries as well as full jitter?
   says: The episode's back-off listing spreads retries as well as full jitter does.
   form: when
   stance: not-in-episode

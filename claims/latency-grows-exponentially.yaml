@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E33]
   topic: Load and queues
+  question: Does response time grow exponentially with the load?
   says: Response time grows exponentially with the load.
   form: when
   stance: not-in-episode

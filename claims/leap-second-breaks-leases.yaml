@@ -3,6 +3,7 @@ name: leap-second-breaks-leases
 claim:
   episodes: [S1.E03]
   topic: Clocks and locks
+  question: Can setting a clock back by one second cause stale reads?
   says: Setting a clock back by one second can cause stale reads.
   form: can
   stance: not-in-episode
@@ -17,7 +18,7 @@ claim:
     It takes two missing safeguards. With a lease on the wall clock and a cut-off Raft leader that never steps down,
     one second set back caused a stale read in {stale}. With Raft's usual stepping down, it did in {default}.
   piloted: true
-  changed: The control with check-quorum was added.
+  changed: the experiment.
 setup: >-
   A Raft leader answers reads from its own copy while it holds a lease, a period in which no other leader can be
   elected. It times the lease by the wall clock, and check-quorum is off. The leader is cut off from its peers, and its

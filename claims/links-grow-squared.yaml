@@ -3,6 +3,8 @@ name: links-grow-squared
 claim:
   episodes: [S1.E06]
   topic: Load and queues
+  question: If all nodes talk to all, does the traffic grow with the square of their number?
+  depends_on: whether they are idle
   says: Where every node talks to every other, the background traffic grows with the square of the number of nodes.
   form: when
   stance: not-in-episode

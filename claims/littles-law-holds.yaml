@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E05]
   related: [S1b.E33, S1b.E34]
   topic: Load and queues
+  question: Is the number of open requests the arrival rate times the mean latency?
   says: The number of open requests is the arrival rate times the mean latency.
   form: when
   stance: asserts

@@ -3,6 +3,7 @@ name: lock-survives-pause
 claim:
   episodes: [S1.E12]
   topic: Clocks and locks
+  question: Does a lock without fencing protect its data while its holder is paused?
   says: A distributed lock protects the data that it guards, even if its holder is paused.
   form: always
   stance: not-in-episode

@@ -3,6 +3,8 @@ name: long-timeouts-stall
 claim:
   episodes: [S2.E20]
   topic: Retries, breakers and timeouts
+  question: With a long timeout, does one stuck node of five halt every client?
+  depends_on: whether clients pick nodes at random
   says: With a long timeout, one stuck node out of five brings every client to a halt.
   form: when
   stance: not-in-episode

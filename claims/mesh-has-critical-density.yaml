@@ -3,6 +3,9 @@ name: mesh-has-critical-density
 claim:
   episodes: [S1b.E07]
   topic: Partitions and failures
+  question: Above a certain density, does one failure take down most of a service mesh?
+  depends_on: how many calls have a fallback
+  illustration: true
   says: A mesh of services has a critical density, above which one failure takes down most of it.
   form: when
   stance: asserts

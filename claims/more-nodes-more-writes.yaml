@@ -4,6 +4,7 @@ claim:
   episodes: [S1b.E35]
   related: [S1b.E36]
   topic: Consensus
+  question: Do more replicas give more write throughput?
   says: More replicas give more write throughput.
   form: always
   stance: not-in-episode
@@ -18,9 +19,7 @@ claim:
     With 21 clients that wait for each answer, seven Raft nodes had {rate} the writes of three. The round trips set
     that rate, and no node was saturated.
   piloted: true
-  changed: >-
-    The clients now go straight to the leader. Spread over all nodes, they gave a ratio of 0.86 that came only from
-    forwarding.
+  changed: the experiment.
 setup: >-
   21 clients write to the leader of Raft nodes that are 10 ms apart, as fast as they are answered. The cluster has 7
   nodes or 3.

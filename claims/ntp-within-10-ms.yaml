@@ -3,6 +3,9 @@ name: ntp-within-10-ms
 claim:
   episodes: [S1.E03]
   topic: Clocks and locks
+  question: Does NTP set a clock to within 10 ms?
+  depends_on: whether both directions take equally long
+  illustration: true
   says: NTP sets a clock to within 1 to 10 ms.
   form: when
   stance: asserts

@@ -4,6 +4,8 @@ claim:
   episodes: [S1.E09]
   related: [S1b.E14]
   topic: Consensus
+  question: Does consensus carry on after one crash, in spite of the FLP theorem?
+  depends_on: whether messages arrive within the timeouts
   says: With timeouts, consensus carries on after one crash, in spite of the FLP theorem.
   form: when
   stance: asserts
@@ -19,7 +21,7 @@ claim:
     Four seconds after their leader crashed, two Raft nodes of three completed operations at {rate:Raft}, and two of
     Multi-Paxos at {rate:Multi-Paxos}. One node alone reached {alone}.
   piloted: true
-  changed: The first version tested the theorem read too literally, which neither episode does. Its name remains.
+  changed: the question.
 setup: >-
   The leader of three nodes is killed after 1 s and stays down. Successful operations are counted from 4 s after the
   crash.

@@ -3,6 +3,7 @@ name: one-cut-link-is-harmless
 claim:
   episodes: [S1b.E15]
   topic: Partitions and failures
+  question: Does Raft serve everybody when one of the leader's links is cut?
   says: Raft serves everybody when only one of the leader's links is cut.
   form: always
   stance: not-in-episode

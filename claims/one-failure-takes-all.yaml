@@ -3,6 +3,8 @@ name: one-failure-takes-all
 claim:
   episodes: [S1b.E07]
   topic: Partitions and failures
+  question: Does one failure reach every service that depends on it?
+  depends_on: whether retries outlast the failure
   says: One failure reaches every service that has a path of required calls to it.
   form: when
   stance: not-in-episode

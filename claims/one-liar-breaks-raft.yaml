@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E11]
   related: [S1b.E14]
   topic: Byzantine faults
+  question: Do 3f + 1 Byzantine replicas stay correct although f of them lie?
   says: With 3f + 1 nodes, Byzantine consensus stays correct although f of them lie.
   form: always
   stance: asserts

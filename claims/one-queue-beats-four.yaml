@@ -3,6 +3,8 @@ name: one-queue-beats-four
 claim:
   episodes: [S1b.E33, S1b.E34]
   topic: Load and queues
+  question: Do servers that share a queue answer much sooner?
+  depends_on: how the separate queues are picked
   says: Servers that share a queue answer sooner and hold fewer requests.
   form: when
   stance: not-in-episode

@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E20]
   related: [S1b.E23]
   topic: Retries, breakers and timeouts
+  question: Is it harmless if a caller times out before a single call beneath it?
+  depends_on: whether that call has a fallback
   says: A caller loses nothing if its timeout is less than that of a single call beneath it.
   form: always
   stance: not-in-episode
@@ -19,9 +21,7 @@ claim:
     A service that falls back after waiting 200 ms for a frozen dependency served {shorter} if its caller waited 150
     ms, and {longer} if it waited 300 ms.
   piloted: true
-  changed: >-
-    This was published as a correction of the episode. It is withdrawn, because a sum of one term is not the episode's
-    rule.
+  changed: the question.
 setup: >-
   n1 calls n2, and n2 calls n3. n2 waits 200 ms for n3, and then answers without it. n1 waits 150 ms for n2. n3 is
   frozen.

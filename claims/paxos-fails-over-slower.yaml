@@ -3,6 +3,7 @@ name: paxos-fails-over-slower
 claim:
   episodes: [S1.E10]
   topic: Consensus
+  question: Does Multi-Paxos take clearly longer than Raft to replace a dead leader?
   says: With the same election timeout, Multi-Paxos takes clearly longer than Raft to replace a dead leader.
   form: when
   stance: not-in-episode

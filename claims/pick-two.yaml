@@ -4,6 +4,7 @@ claim:
   episodes: [S1.E09]
   related: [S1.E04]
   topic: Consistency
+  question: In a partition, can a store be linearizable and still answer every client?
   says: During a partition, a store can be linearizable and still answer every client.
   form: can
   stance: warns-against
@@ -19,9 +20,7 @@ claim:
     With two of five nodes cut off, Raft served {served:Raft} of their requests. The CRDT served {served:CRDT}, with a
     stale read in {stale:CRDT}.
   piloted: true
-  changed: >-
-    The whole network became a control for Raft. As a case for both stores, it had made the CRDT look linearizable in
-    six runs.
+  changed: the experiment.
 setup: >-
   Five nodes run Raft or a CRDT. The network is split so that n1 and n2 cannot reach the other three. Linearizable means
   that the store behaves like a single copy, so a read never misses an acknowledged write. The statement needs both: the

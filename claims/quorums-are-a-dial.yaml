@@ -4,6 +4,7 @@ claim:
   episodes: [S1b.E13]
   related: [S1b.E30]
   topic: Consensus
+  question: Can Multi-Paxos trade its write quorum for latency, and stay consistent?
   says: In Multi-Paxos, the size of the write quorum is a dial for latency that keeps consistency in a partition.
   form: always
   stance: not-in-episode
@@ -19,7 +20,7 @@ claim:
     In Multi-Paxos, a write quorum of 4 in 5 had {slow:a quorum of 4} the latency of a quorum of 2. A partition broke
     consistency in {wrong}, because the quorum for elections grows to match.
   piloted: true
-  changed: The partition was added. Without it, the check passed even with quorums that do not intersect.
+  changed: the experiment.
 setup: >-
   A Multi-Paxos leader has four peers, with round trips of 10, 20, 40 and 80 ms. A write needs 2, 3 or 4 nodes, counting
   the leader. The latency is that of writes sent straight to the leader in the first 2 s. Then the two farthest nodes

@@ -3,6 +3,7 @@ name: raft-outruns-paxos
 claim:
   episodes: [S1.E10]
   topic: Consensus
+  question: Is either Raft or Multi-Paxos clearly faster than the other?
   says: Either Raft or Multi-Paxos is clearly faster than the other.
   form: can
   stance: not-in-episode

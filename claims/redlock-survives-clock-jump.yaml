@@ -3,6 +3,7 @@ name: redlock-survives-clock-jump
 claim:
   episodes: [S1.E12]
   topic: Clocks and locks
+  question: Does Redlock always keep a lock exclusive when one server's clock jumps?
   says: Redlock keeps a lock exclusive even if one server's clock jumps.
   form: always
   stance: not-in-episode

@@ -3,6 +3,8 @@ name: replicas-multiply-nines
 claim:
   episodes: [S1.E01]
   topic: Partitions and failures
+  question: Are three replicas down far less often than one?
+  depends_on: whether they fail together
   says: Three replicas are down far less often than one.
   form: always
   stance: warns-against

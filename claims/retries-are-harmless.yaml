@@ -4,6 +4,7 @@ claim:
   episodes: [S2.E19]
   related: [S1b.E25]
   topic: Retries, breakers and timeouts
+  question: Does a write that is sent again always take effect only once?
   says: A write that is sent again takes effect only once.
   form: always
   stance: not-in-episode

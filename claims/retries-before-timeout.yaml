@@ -3,6 +3,7 @@ name: retries-before-timeout
 claim:
   episodes: [S1b.E06]
   topic: Retries, breakers and timeouts
+  question: Is a collapse inevitable if the retry rate times the timeout is above 2?
   says: A collapse is inevitable if the retry rate times the timeout is above 2.
   form: always
   stance: asserts

@@ -3,6 +3,7 @@ name: retries-make-collapse-certain
 claim:
   episodes: [S1b.E06]
   topic: Retries, breakers and timeouts
+  question: Are retries harmless if each waits for the timeout?
   says: Retries that wait for the timeout cannot cause a cascade.
   form: always
   stance: not-in-episode
@@ -20,9 +21,7 @@ claim:
     With three attempts that each follow a timeout of 100 ms, a server that needs a random 5 ms on average served
     {heavy} after a stall of 1 s at 60 % load, and {light} at 20 %.
   piloted: true
-  changed: >-
-    The first version tested whether a collapse is certain at any load, and its name remains. The second was published
-    as a correction of the episode. That is withdrawn, because it did not test the retries that the episode blames.
+  changed: the question.
 setup: >-
   One server can answer 200 requests a second and gets 120. A client waits 100 ms for an answer and tries up to three
   times.

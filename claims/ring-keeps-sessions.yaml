@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E25]
   related: [S2.E26]
   topic: Load balancing
+  question: With consistent hashing, do sessions keep their server when another one fails?
+  illustration: true
   says: With consistent hashing, sessions keep their server when another server fails.
   form: always
   stance: asserts

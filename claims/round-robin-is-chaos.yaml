@@ -3,6 +3,8 @@ name: round-robin-is-chaos
 claim:
   episodes: [S2.E25]
   topic: Load balancing
+  question: Does round robin do badly when requests differ in cost?
+  depends_on: the load
   says: Round robin does badly when requests differ in cost.
   form: when
   stance: asserts
@@ -19,9 +21,7 @@ claim:
     With nine equal servers of one worker each, 80 % load and random request costs, round robin had {cost} the latency
     of picking the emptiest. With equal costs it had {even}, and with one server at half speed {slow}.
   piloted: true
-  changed: >-
-    The first version asked for five times the latency, and did not vary the costs of requests. It now tests the
-    episode's own reason, with a bound of 1.5.
+  changed: the question.
 setup: >-
   Nine servers each handle one request at a time, in 20 ms on average, at 80 % load. The costs of requests are
   exponentially distributed. We compare the mean latency of round robin with that of sending each request to the server with the

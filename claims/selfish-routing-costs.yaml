@@ -3,6 +3,9 @@ name: selfish-routing-costs
 claim:
   episodes: [S1.E08]
   topic: Load balancing
+  question: If each request takes its quickest route, does the mean latency suffer?
+  depends_on: the load
+  illustration: true
   says: If each request takes the route that is quickest for itself, the mean latency is higher than it could be.
   form: when
   stance: asserts

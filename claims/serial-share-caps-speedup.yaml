@@ -3,6 +3,7 @@ name: serial-share-caps-speedup
 claim:
   episodes: [S1b.E36]
   topic: Load and queues
+  question: Does a shared tenth of the work cap the speed-up at about ten?
   says: A shared tenth of the work caps the speed-up at about ten.
   form: when
   stance: not-in-episode

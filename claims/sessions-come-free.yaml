@@ -3,6 +3,8 @@ name: sessions-come-free
 claim:
   episodes: [S1.E13, S1b.E16]
   topic: Consistency
+  question: Does an eventually consistent store let clients read their own writes?
+  depends_on: whether they keep to one node
   says: An eventually consistent store lets clients read their own writes.
   form: always
   stance: not-in-episode

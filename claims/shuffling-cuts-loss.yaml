@@ -3,6 +3,8 @@ name: shuffling-cuts-loss
 claim:
   episodes: [S1.E01]
   topic: Caches and shards
+  question: When two servers die, does shuffle sharding lose fewer requests than fixed pairs?
+  depends_on: whether the two were a pair
   says: When one pair of servers dies, shuffle sharding cuts the loss at least fourfold.
   form: when
   stance: not-in-episode

@@ -3,6 +3,8 @@ name: skipping-restores-service
 claim:
   episodes: [S2.E25]
   topic: Load balancing
+  question: Does skipping a dead server restore service without retries?
+  depends_on: the load of the others
   says: Skipping a dead server restores service without retries.
   form: when
   stance: not-in-episode

@@ -3,6 +3,7 @@ name: slow-is-worse-than-dead
 claim:
   episodes: [S1b.E08]
   topic: Partitions and failures
+  question: Can a slow node delay clients more than a dead one?
   says: A slow node can delay clients more than a dead one.
   form: can
   stance: not-in-episode
@@ -18,7 +19,7 @@ claim:
     On one machine, requests to Raft took {mean:the leader} as long with a leader 200 ms slow as with a dead one, and
     {mean:a follower} for a follower. But a slow follower's cluster served {served} as many requests.
   piloted: true
-  changed: The check was the median latency, which hides the clients of a slow follower.
+  changed: the question.
 setup: >-
   One of three Raft nodes is either killed, or all its messages to its peers are 200 ms late. Requests go to random
   nodes. Latency is compared from 3 s after the fault began, when a failover would be over.

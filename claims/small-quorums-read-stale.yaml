@@ -4,6 +4,7 @@ claim:
   episodes: [S1b.E13]
   related: [S1b.E30]
   topic: Consistency
+  question: Does reading and writing at one node of three give fast but stale reads?
   says: Reading and writing at one node of three buys fast reads with stale ones.
   form: when
   stance: not-in-episode

@@ -4,6 +4,7 @@ claim:
   episodes: [S1b.E27, S1b.E32]
   related: [S2.E26]
   topic: Transactions
+  question: Does a saga show wrong totals on its way to the right balances?
   says: A saga ends with the right balances, but shows wrong totals on the way.
   form: when
   stance: not-in-episode
@@ -19,8 +20,7 @@ claim:
     Without faults, sagas showed a wrong total in {totals}, and a final balance that differs from the successful
     transfers in {balances}. Two-phase commit showed either in {atomic}.
   piloted: true
-  changed: >-
-    The first version had no sagas. It used a planted bug that left out the rollback.
+  changed: the experiment.
 setup: >-
   Clients move money between eight accounts on three nodes, and read all accounts. Messages take 5 or 20 ms, and no
   node fails. One checker tests the total of each read. Another compares the final balances with the transfers that

@@ -3,6 +3,7 @@ name: strong-costs-tenfold
 claim:
   episodes: [S1b.E16]
   topic: Consistency
+  question: Does strong consistency always need ten times the traffic of eventual consistency?
   says: Strong consistency needs ten times the network traffic of eventual consistency.
   form: always
   stance: not-in-episode
@@ -18,7 +19,7 @@ claim:
     Three Raft nodes that confirm each read with a majority sent {bytes:half reads} the bytes of a CRDT when half the
     operations were reads, and {bytes:99 % reads} with 99 % reads at 1,000 a second.
   piloted: true
-  changed: The load with 99 % reads was added.
+  changed: the experiment.
 setup: >-
   Three nodes take the same operations with Raft and with a CRDT, and the bytes between them are counted. The load is
   200 a second with half reads, or 1,000 a second with 99 % reads.

@@ -4,6 +4,8 @@ claim:
   episodes: [S2.E25]
   related: [S1b.E19]
   topic: Load balancing
+  question: Is the better of two random servers almost as good as the best of all?
+  depends_on: how fresh the balancer's counts are
   says: For a single balancer, the better of two random servers is almost as good as the best of all.
   form: when
   stance: asserts

@@ -3,6 +3,7 @@ name: two-phase-commit-blocks
 claim:
   episodes: [S2.E26, S1b.E32]
   topic: Transactions
+  question: Can two-phase commit block for as long as its coordinator is dead?
   says: Two-phase commit can block for as long as its coordinator is dead.
   form: can
   stance: not-in-episode

@@ -3,6 +3,8 @@ name: vector-clocks-see-causes
 claim:
   episodes: [S1.E14]
   topic: Clocks and locks
+  question: Do vector clocks detect concurrent writes that Lamport timestamps miss?
+  illustration: true
   says: Vector clocks tell whether one write led to another, and Lamport timestamps do not.
   form: when
   stance: asserts

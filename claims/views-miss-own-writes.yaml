@@ -3,6 +3,7 @@ name: views-miss-own-writes
 claim:
   episodes: [S1.E16, S1b.E26]
   topic: Consistency
+  question: Can a client that reads from a lagging view miss its own writes?
   says: A client that reads from a lagging view misses its own writes.
   form: can
   stance: not-in-episode

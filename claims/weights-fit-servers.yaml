@@ -3,6 +3,8 @@ name: weights-fit-servers
 claim:
   episodes: [S2.E25]
   topic: Load balancing
+  question: Do weights beat plain round robin on servers of unequal capacity?
+  illustration: true
   says: Weights let a balancer handle servers of unequal capacity.
   form: when
   stance: asserts

@@ -11,6 +11,7 @@ theme:
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: black, accent: red}
 extra_css: [site.css]
 markdown_extensions:
+  - md_in_html
   - pymdownx.highlight
   - pymdownx.superfences
   - toc:

@@ -14,29 +14,31 @@ class Timeouts(Part):
     def request(self) -> None:
         began, wait = now_ms(), number("parent_ms")
 
-        def end(_: Body) -> None:
-            self.measure("served", 100 if now_ms() - began < wait else 0)
+        def end(page: Body) -> None:
+            in_time = now_ms() - began < wait
+            self.measure("served", 100 if in_time else 0)
+            self.measure("parts", page["parts"] if in_time else 0)
             self.measure("waited", min(now_ms() - began, wait))
 
         self.call("n2", {"type": "page", "deadline": began + wait}, end)
 
-    def on_page(self, request: Body, children: tuple[str, ...] = ("n3", "n4", "n5")) -> None:
+    def on_page(self, request: Body, children: tuple[str, ...] = ("n3", "n4", "n5"), parts: int = 0) -> None:
         wait = number("child_ms")
         if SETTINGS["passes_deadline"] == "yes":
             wait = min(wait, request["deadline"] - ANSWER_MS - now_ms())
         if not children or wait <= 0:
-            self.reply(request)
+            self.reply(request, parts=parts)
             return
         is_open = True
 
-        def go_on() -> None:
+        def go_on(answered: int) -> None:
             nonlocal is_open
             if is_open:
                 is_open = False
-                self.on_page(request, children[1:])
+                self.on_page(request, children[1:], parts + answered)
 
-        self.call(children[0], {"type": "part"}, lambda _: go_on())
-        self.after(wait, go_on)
+        self.call(children[0], {"type": "part"}, lambda _: go_on(1))
+        self.after(wait, lambda: go_on(0))
 
     def on_part(self, request: Body) -> None:
         self.reply(request)

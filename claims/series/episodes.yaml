@@ -25,10 +25,14 @@ episodes:
   S1.E11: {topic: Byzantine faults, untested: "PBFT, HotStuff, trusted hardware."}
   S1.E12:
     topic: Distributed locks
-    untested: "ZooKeeper's and etcd's locks."
+    untested: "ZooKeeper's locks."
+    examples: {"The locks of etcd and RabbitMQ under faults": "docs/findings.md#jepsens-findings"}
     errata:
       - The advice against Redlock came from Martin Kleppmann. Salvatore Sanfilippo, who created Redis, designed it and defended it.
-  S1.E13: {topic: Consistency models, untested: "Isolation levels, memory models."}
+  S1.E13:
+    topic: Consistency models
+    untested: "Memory models."
+    examples: {"The isolation levels of PostgreSQL and MariaDB": "docs/findings.md#jepsens-findings"}
   S1.E14: {topic: Vector clocks and causality}
   S1.E15: {topic: CRDTs, untested: "Text and graph CRDTs."}
   S1.E16: {topic: Event sourcing}
@@ -78,7 +82,9 @@ episodes:
   S1b.E22: {topic: Bulkheads}
   S1b.E23: {topic: Timeouts}
   S1b.E24: {topic: Retries}
-  S1b.E25: {topic: Delivery guarantees, untested: "Message brokers."}
+  S1b.E25:
+    topic: Delivery guarantees
+    examples: {"Messages that NATS and RabbitMQ lose": "docs/findings.md#jepsens-findings"}
   S1b.E26: {topic: Event sourcing}
   S1b.E27: {topic: Sagas, untested: "Choreography."}
   S1b.E28: {topic: API design, untested: "How interfaces change over years."}
@@ -88,8 +94,9 @@ episodes:
     examples: {A lab on shards that move: lessons/18-shards/lesson.md}
   S1b.E30:
     topic: Replication topologies
-    untested: "Several masters."
-    examples: {Chain replication: claims/programs/README.md}
+    examples:
+      Chain replication: claims/programs/README.md
+      Several masters in Galera: "docs/findings.md#jepsens-findings"
   S1b.E31:
     topic: Cache coherence
     untested: "Refresh-ahead."

@@ -8,8 +8,10 @@
 #include "controller/cli/terminal.h"
 #include "controller/experiments/runner/claim_folder.h"
 #include "controller/report/encode.h"
+#include "controller/report/experiments/claim_answer.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -33,22 +35,36 @@ Result<ClaimFolder> read_measured_claims(const ClaimsOptions& options, const std
   return folder;
 }
 
-std::string claim_lines(const MeasuredClaim& claim) {
+std::string claim_lines(const MeasuredClaim& claim, bool with_setup) {
   const experiments::Experiment& experiment = claim.experiment;
-  const bool is_published = !claim.is_own() && claim.published.leading() != nullptr;
-  std::string text = fmt::format("    {}: {}{}\n        {}{}\n", experiment.name,
-                                 status_words(experiment, claim.shown()), is_published ? ", published" : "",
-                                 has_stance(experiment) ? fmt::format("{}: ", stance_words(experiment)) : "",
-                                 experiment.statement);
-  if (claim.is_own() && !experiment.claim->finding.empty())
-    text += fmt::format("        Yours: {}\n", finding_of(experiment, *claim.results.leading()));
-  if (const experiments::Judgement* published = claim.published.leading()) {
-    text += fmt::format(
-        "        {}{}\n",
-        is_published ? "" : fmt::format("Published, {}: ", status_words(experiment, claim.published)),
-        finding_of(experiment, *published));
+  std::string text = fmt::format("  {}: {}\n", experiment.name, question_of(experiment));
+  const auto add = [&](std::string_view label, const experiments::Results& results) {
+    if (results.leading() != nullptr)
+      text += fmt::format("    {}{}. {} {}\n", label, answer_words(claim, results),
+                          answer_details(claim, results), standing_sentences(experiment, results));
+  };
+  add("Yours: ", claim.results);
+  add(claim.is_own() ? "Published: " : "", claim.published);
+  if (claim.shown().leading() == nullptr) text += "    Not measured.\n";
+  if (!with_setup) return text;
+  if (!claim.rival.empty()) text += fmt::format("    {}\n", rival_sentences(claim));
+  for (const std::string& line : split_at<std::string>(setup_text(claim), "\n"))
+    text += fmt::format("      {}\n", line);
+  return text;
+}
+
+/// Of the claims that have this text in their name, their question or their background.
+std::string matching_lines(const ClaimFolder& folder, const ClaimsOptions& options) {
+  std::string text;
+  for (const MeasuredClaim& claim : folder.claims) {
+    const experiments::Experiment& experiment = claim.experiment;
+    const std::string all =
+        fmt::format("{} {} {} {} {}", experiment.name, question_of(experiment), experiment.setup,
+                    experiment.claim->context, experiment.claim->theory);
+    if (ascii_lower(all).find(ascii_lower(options.episode)) != std::string::npos)
+      text += fmt::format("{}\n{}", fmt::join(experiment.claim->episodes, ", "),
+                          claim_lines(claim, options.setup));
   }
-  if (!claim.rival.empty()) text += fmt::format("        {}\n", rival_sentences(claim));
   return text;
 }
 
@@ -62,18 +78,17 @@ std::string episode_lines(const experiments::Episode& episode, const std::vector
                           bool with_setups) {
   std::string text = fmt::format("{}  {}\n", episode.id, episode.topic);
   for (const std::string& erratum : episode.errata)
-    text += fmt::format("    corrected without an experiment: {}\n", erratum);
+    text += fmt::format("  Corrected without an experiment: {}\n", erratum);
+  std::vector<std::string> related;
   for (const MeasuredClaim* claim : claims_of(episode, claims)) {
-    text += is_related(episode, *claim) ? fmt::format("    related: {}\n", claim->experiment.name)
-                                        : claim_lines(*claim);
-    if (!with_setups || is_related(episode, *claim)) continue;
-    for (const std::string& line : split_at<std::string>(setup_text(*claim), "\n"))
-      text += fmt::format("          {}\n", line);
+    if (is_related(episode, *claim)) related.push_back(claim->experiment.name);
+    if (!is_related(episode, *claim)) text += claim_lines(*claim, with_setups);
   }
+  if (!related.empty()) text += fmt::format("  Related: {}\n", fmt::join(related, ", "));
   for (const auto& [title, path] : episode.examples)
-    text += fmt::format("    example: {}, in {}\n", title, path);
+    text += fmt::format("  See also: {}, in {}\n", title, path);
   const std::string untested = untested_words(episode, claims);
-  return untested.empty() ? text : text + fmt::format("    not tested: {}\n", untested);
+  return untested.empty() ? text : text + fmt::format("  Not tested: {}\n", untested);
 }
 
 /// The episodes that have an outcome, in two columns.
@@ -81,7 +96,7 @@ std::string overview_lines(const ClaimFolder& folder) {
   std::vector<std::string> cells;
   for (const experiments::Episode& episode : folder.series.episodes) {
     if (tally_words(episode, folder.claims).empty()) continue;
-    const char mark = std::string_view("+!  ")[static_cast<std::size_t>(outcome_of(episode, folder.claims))];
+    const char mark = std::string_view("+!   ")[static_cast<std::size_t>(outcome_of(episode, folder.claims))];
     cells.push_back(fmt::format("{} {:7} {}", mark, episode.id, episode.topic));
   }
   const std::size_t rows = (cells.size() + 1) / 2;
@@ -90,7 +105,7 @@ std::string overview_lines(const ClaimFolder& folder) {
     text += row + rows < cells.size() ? fmt::format("{:39} {}\n", cells[row], cells[row + rows])
                                       : cells[row] + "\n";
   }
-  return text + "+ confirmed, ! corrected in part. No mark: the episode only names the topic.\n";
+  return text + "+ confirmed, ! corrected in part. No mark: no statement of it was tested.\n";
 }
 
 Error no_such_episode(const ClaimFolder& folder, const std::string& id) {
@@ -150,9 +165,12 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
   const char* const how_to_test = "To test one, run `ordeal claims run NAME --env sim`.";
   if (!claims.episode.empty()) {
     const experiments::Episode* episode = folder->find_episode(claims.episode);
-    if (episode == nullptr) return experiment_failed(no_such_episode(*folder, claims.episode));
-    fmt::print("{}\n{}\n", fit(episode_lines(*episode, folder->claims, /*with_setups=*/true), 8),
-               how_to_test);
+    const std::string text = episode != nullptr ? episode_lines(*episode, folder->claims, claims.setup)
+                                                : matching_lines(*folder, claims);
+    if (text.empty()) return experiment_failed(no_such_episode(*folder, claims.episode));
+    // A plan must stay as it can be read back.
+    fmt::print("{}\n{}{}\n", claims.setup ? printable(text) : fit_output(printable(text), 4), how_to_test,
+               claims.setup ? "" : " Add --setup here to see the plans.");
     return kExitValid;
   }
   std::string about = fmt::format("{}\n{} {}\n\n", series.title, series.about, series.numbering);
@@ -165,8 +183,8 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
     about += fmt::format("{}. {}\n\n", tally, experiments::kOutcomesExplained);
   std::string text;
   for (const experiments::Episode& episode : series.episodes)
-    text += episode_lines(episode, folder->claims, /*with_setups=*/false);
-  fmt::print("{}{}\n{}\n", fit(about, 0), fit(text, 8), how_to_test);
+    text += episode_lines(episode, folder->claims, claims.setup);
+  fmt::print("{}{}\n{}\n", fit(about, 0), fit(text, 4), how_to_test);
   return kExitValid;
 }
 

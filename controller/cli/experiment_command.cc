@@ -107,8 +107,11 @@ void add_claims_commands(CLI::App& app, const std::shared_ptr<ExperimentFlags>& 
                  "Also copy the store's complete results to published/ in the folder of the claims")
       ->excludes(published);
   // Last, because CLI11 2.4 refuses to add --episode below a command that has an argument of that name.
-  for (CLI::App* command : {claims, list})
-    command->add_option("episode", flags->claims.episode, "Show the claims of this episode, such as S1.E12");
+  for (CLI::App* command : {claims, list}) {
+    command->add_option("episode", flags->claims.episode,
+                        "Show the claims of this episode, such as S1.E12, or those that have this word");
+    command->add_flag("--setup", flags->claims.setup, "Also print each claim's plans, with every setting");
+  }
   claims->callback([flags, list, run, report, &chosen] {
     flags->claims.details = list->parsed();
     const auto command = run->parsed()      ? run_claims_command

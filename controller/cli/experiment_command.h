@@ -36,6 +36,7 @@ struct ClaimsOptions {
   std::string episode;
   bool all = false;
   bool rival = false;
+  bool setup = false;      ///< print each claim's plans
   bool details = false;    ///< of every episode
   std::string markdown;    ///< empty: none is written
   bool published = false;  ///< report those results, and not the store's

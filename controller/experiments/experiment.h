@@ -62,6 +62,9 @@ struct Claim {
   std::string changed = {};  ///< what was changed after a result had been seen
   std::optional<ClaimSource> source = {};
   bool has_rival = false;
+  std::string question = {};     ///< whose answer is yes if the statement holds. Empty: it has none
+  std::string depends_on = {};   ///< the setting that decides, if the rival or the cells have another verdict
+  bool is_illustration = false;  ///< its program only computes the statement, so it tests nothing
 };
 
 /// Which runs must be within the bounds.

@@ -5,10 +5,12 @@
 #include "common/quantity.h"
 #include "common/user_text.h"
 #include "common/yaml/fields.h"
+#include "controller/experiments/claim_keys.h"
 #include "controller/experiments/experiment.h"
 #include "controller/experiments/finding.h"
 #include "controller/experiments/rival.h"
 #include "controller/experiments/schedule.h"
+#include "controller/experiments/tree_keys.h"
 #include "controller/plan/system_kind.h"
 #include "controller/statistics/intervals.h"
 
@@ -24,58 +26,11 @@ namespace {
 
 using yaml::fail, yaml::items_of, yaml::members_of, yaml::FieldError, yaml::value_or_fail;
 using Kind = Tree::Kind;
-using Words = std::vector<std::string_view>;
 
 constexpr std::size_t kRulesMax = 32;
 constexpr std::size_t kNameLengthMax = 64;
 
 // --- Single values ----------------------------------------------------------------------------------------
-
-void allow_keys(const Tree& tree, const std::string& what, const Words& keys) {
-  for (const Tree& member : members_of(tree, what)) yaml::check_key(member, keys, " in " + what);
-}
-
-const Tree& required(const Tree& tree, std::string_view key, std::string_view what) {
-  const Tree* member = tree.find(key);
-  if (member == nullptr) fail(tree, fmt::format("{} lacks '{}'", what, key));
-  return *member;
-}
-
-std::string text_of(const Tree& tree) {
-  const std::size_t last = tree.text.find_last_not_of(" \n");
-  if (last == std::string::npos)
-    fail(tree, fmt::format("{} must be a single value", tree.key.empty() ? "this item" : tree.key));
-  return tree.text.substr(0, last + 1);
-}
-
-std::string optional_text(const Tree& tree, std::string_view key) {
-  const Tree* member = tree.find(key);
-  return member == nullptr ? std::string() : text_of(*member);
-}
-
-std::size_t choice_of(const Tree& tree, const Words& choices) {
-  const auto found = std::find(choices.begin(), choices.end(), text_of(tree));
-  if (found == choices.end())
-    fail(tree, fmt::format("'{}' is not allowed here. Allowed: {}{}", terminal_text(tree.text),
-                           fmt::join(choices, ", "), did_you_mean(tree.text, choices)));
-  return static_cast<std::size_t>(found - choices.begin());
-}
-
-/// `a,b` or `[a, b]`.
-std::vector<std::string> names_of(const Tree& tree) {
-  std::vector<std::string> names;
-  if (tree.kind == Kind::kList) {
-    for (const Tree& item : tree.items) names.push_back(text_of(item));
-  } else {
-    names.emplace_back();
-    for (const char c : text_of(tree)) {
-      if (c == ',') names.emplace_back();
-      if (c != ',' && c != ' ') names.back() += c;
-    }
-  }
-  if (names.empty()) fail(tree, fmt::format("{} is empty", tree.key));
-  return names;
-}
 
 Duration duration_of(const Tree& tree) {
   return value_or_fail(parse_duration(text_of(tree)), tree, tree.key);
@@ -267,38 +222,6 @@ bool applies_to(const Tree& check, const Levels& cell) {
 
 // --- The whole file ---------------------------------------------------------------------------------------
 
-ClaimSource read_source(const Tree& tree, std::optional<Stance> stance) {
-  allow_keys(tree, "source", {"statement", "heading"});
-  if (tree.items.size() != 1) fail(tree, "write {statement: PLACE} or {heading: PLACE}");
-  const bool is_heading = tree.find("heading") != nullptr;
-  if (is_heading && stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode)
-    fail(tree, "a heading cannot be confirmed or corrected. Write 'stance: not-in-episode'");
-  return {text_of(tree.items.front()), is_heading};
-}
-
-Claim read_claim(const Tree& tree) {
-  Claim claim{names_of(required(tree, "episodes", "claim")), optional_text(tree, "context"),
-              text_of(required(tree, "theory", "claim")), std::nullopt};
-  if (const Tree* expect = tree.find("expect"))
-    claim.expect = static_cast<Answer>(choice_of(*expect, {"supported", "refuted", "depends"}));
-  if (const Tree* form = tree.find("form"))
-    claim.form = static_cast<Form>(choice_of(*form, {"always", "can", "when"}));
-  if (const Tree* stance = tree.find("stance"))
-    claim.stance = static_cast<Stance>(choice_of(*stance, {"asserts", "warns-against", "not-in-episode"}));
-  if (const Tree* related = tree.find("related")) claim.related = names_of(*related);
-  if (const Tree* piloted = tree.find("piloted"))
-    claim.piloted = value_or_fail(parse_boolean(text_of(*piloted)), *piloted, "piloted");
-  if (const Tree* source = tree.find("source")) claim.source = read_source(*source, claim.stance);
-  claim.topic = optional_text(tree, "topic");
-  claim.finding = optional_text(tree, "finding");
-  claim.changed = optional_text(tree, "changed");
-  if (!claim.finding.empty() && !claim.expect)
-    fail(*tree.find("finding"), "a finding is written for one verdict. Name that verdict in 'expect'");
-  if (claim.expect == Answer::kDepends && claim.form.value_or(Form::kWhen) != Form::kWhen)
-    fail(*tree.find("expect"), "a claim of the form 'always' or 'can' never gets the verdict 'depends'");
-  return claim;
-}
-
 void read_heading(const Tree& root, Experiment& experiment) {
   allow_keys(root, "an experiment",
              {"version", "name", "question", "claim", "setup", "plan", "factors", "checks", "controls",
@@ -317,11 +240,8 @@ void read_heading(const Tree& root, Experiment& experiment) {
     fail(root, "give either 'question' or 'claim'");
   experiment.statement = optional_text(root, "question");
   if (claim == nullptr) return;
-  allow_keys(*claim, "claim",
-             {"episodes", "related", "topic", "says", "form", "stance", "context", "theory", "expect",
-              "finding", "piloted", "changed", "source"});
-  experiment.statement = text_of(required(*claim, "says", "claim"));
   experiment.claim = read_claim(*claim);
+  experiment.statement = text_of(required(*claim, "says", "claim"));
   experiment.claim->has_rival = root.find("rival") != nullptr;
 }
 

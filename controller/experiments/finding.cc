@@ -87,6 +87,8 @@ std::string_view to_text(Outcome outcome) {
       return "corrected";
     case Outcome::kBeyond:
       return "beyond the episode";
+    case Outcome::kIllustrated:
+      return "illustrated";
     case Outcome::kUndecided:
       break;
   }
@@ -101,6 +103,7 @@ Outcome outcome_of(const Experiment& experiment, Answer answer) {
   if (!has_stance(experiment) || (answer != Answer::kSupported && answer != Answer::kRefuted))
     return Outcome::kUndecided;
   const std::optional<Stance> stance = experiment.claim->stance;
+  if (experiment.claim->is_illustration) return Outcome::kIllustrated;
   if (stance == Stance::kNotInEpisode) return Outcome::kBeyond;
   return (answer == Answer::kSupported) == (stance == Stance::kAsserts) ? Outcome::kConfirmed
                                                                         : Outcome::kCorrected;

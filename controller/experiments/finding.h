@@ -12,8 +12,8 @@
 
 namespace ordeal::experiments {
 
-enum class Outcome : std::uint8_t { kConfirmed, kCorrected, kBeyond, kUndecided };
-/// "confirmed", "corrected", "beyond the episode", "undecided".
+enum class Outcome : std::uint8_t { kConfirmed, kCorrected, kBeyond, kIllustrated, kUndecided };
+/// "confirmed", "corrected", "beyond the episode", "illustrated", "undecided".
 [[nodiscard]] std::string_view to_text(Outcome outcome);
 
 [[nodiscard]] bool has_stance(const Experiment& experiment);

@@ -33,6 +33,6 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES SKI
 
 # A library of its own, so that the report of a run does not depend on experiments.
 ordeal_library(experiment_pages
-  HEADERS experiments/claims_index.h experiments/claims_markdown.h experiments/experiment_page.h experiments/plots.h
-  SOURCES experiments/claims_index.cc experiments/claims_markdown.cc experiments/experiment_page.cc experiments/plots.cc
+  HEADERS experiments/claim_answer.h experiments/claims_index.h experiments/claims_markdown.h experiments/experiment_page.h experiments/plots.h
+  SOURCES experiments/claim_answer.cc experiments/claims_index.cc experiments/claims_markdown.cc experiments/experiment_page.cc experiments/plots.cc
   DEPS ordeal::experiments ordeal::report)

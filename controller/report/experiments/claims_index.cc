@@ -2,7 +2,7 @@
 
 #include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
-#include "controller/report/experiments/experiment_page.h"
+#include "controller/report/experiments/claim_answer.h"
 #include "controller/report/page.h"
 
 #include <fmt/format.h>
@@ -33,24 +33,23 @@ bool is_stated(const MeasuredClaim* claim) {
 }
 
 std::string statement_link(const MeasuredClaim& claim) {
-  std::string statement = escape_html(claim.experiment.statement);
+  std::string statement = escape_html(question_of(claim.experiment));
   if (claim.shown().leading() == nullptr) return statement;
   return fmt::format(R"(<a href="{}">{}</a>)", page_of(claim), statement);
 }
 
-std::string where_measured(const Results& results) {
-  std::string where = environment_words(results.leading()->environment);
-  if (results.environments.size() == 1) return where + " only";
-  if (!disagreement_sentence(results).empty()) return where + ", but the environments disagree";
-  return results.simulated() != nullptr ? where + ", and the same verdict in the simulator" : where;
+/// The outcome, or the verdict of a claim without a stance. Requires: it was measured.
+std::string tally_word(const MeasuredClaim& claim) {
+  if (claim.outcome() == Outcome::kBeyond) return "further";
+  return std::string(has_stance(claim.experiment) ? to_text(claim.outcome())
+                                                  : to_text(claim.shown().leading()->answer));
 }
 
 std::string tally_of(const ClaimList& claims, std::size_t errata) {
   std::map<std::pair<Outcome, std::string>, std::size_t> tally;
   if (errata > 0) tally[{Outcome::kCorrected, "corrected without an experiment"}] = errata;
   for (const MeasuredClaim* claim : claims) {
-    if (claim->shown().leading() != nullptr)
-      ++tally[{claim->outcome(), result_words(claim->experiment, claim->shown())}];
+    if (claim->shown().leading() != nullptr) ++tally[{claim->outcome(), tally_word(*claim)}];
   }
   std::vector<std::string> parts;
   parts.reserve(tally.size());
@@ -71,18 +70,13 @@ std::string claim_html(const MeasuredClaim& claim) {
     return fmt::format("<p>{}<br><small>Not measured yet. Run <code>ordeal claims run {}</code>.</small></p>",
                        statement_link(claim), experiment.name);
   }
-  std::string source = claim.is_own()
-                           ? fmt::format("Your result: {}.", status_words(experiment, claim.shown()))
-                           : fmt::format("Published runs: {}.", where_measured(claim.shown()));
+  std::string source = fmt::format("{} {}", claim.is_own() ? "Your result." : "A published result.",
+                                   standing_sentences(experiment, claim.shown()));
   if (claim.is_own() && claim.published.leading() != nullptr)
-    source += fmt::format(" Published: {}.", status_words(experiment, claim.published));
-  return fmt::format(
-      "<p>{} {}{}<br>{} {}<br><small>{}</small></p>"
-      R"(<details><summary>Setup</summary><pre class="setup">{}</pre></details>)",
-      result_tag(experiment, leading->answer),
-      has_stance(experiment) ? fmt::format("{}: ", stance_words(experiment)) : "", statement_link(claim),
-      escape_html(finding_of(experiment, *leading)), escape_html(rival_sentences(claim)), escape_html(source),
-      escape_html(setup_text(claim)));
+    source += fmt::format(" The published answer: {}.", answer_words(claim, claim.published));
+  return fmt::format("<p>{}<br><strong>{}.</strong> {}<br><small>{}</small></p>", statement_link(claim),
+                     escape_html(answer_words(claim, claim.shown())),
+                     escape_html(answer_details(claim, claim.shown())), escape_html(source));
 }
 
 std::string episode_row(const std::string& heading, const std::string& html) {
@@ -229,19 +223,6 @@ std::string untested_words(const Episode& episode, const std::vector<MeasuredCla
   return bare ? "All of it. No experiment has been written for it yet." : episode.untested;
 }
 
-std::string result_words(const Experiment& experiment, const Results& results) {
-  const Judgement* leading = results.leading();
-  if (leading == nullptr) return "not measured";
-  return std::string(has_stance(experiment) ? to_text(outcome_of(experiment, leading->answer))
-                                            : to_text(leading->answer));
-}
-
-std::string status_words(const Experiment& experiment, const Results& results) {
-  const Judgement* leading = results.leading();
-  if (leading == nullptr) return result_words(experiment, results);
-  return fmt::format("{} ({})", result_words(experiment, results), where_measured(results));
-}
-
 std::string tally_words(const std::vector<MeasuredClaim>& claims) {
   ClaimList all;
   for (const MeasuredClaim& claim : claims) all.push_back(&claim);
@@ -252,17 +233,21 @@ std::string coverage_sentences(const std::vector<MeasuredClaim>& claims) {
   std::size_t real = 0;
   std::size_t simulated = 0;
   std::size_t reduced = 0;
+  std::size_t illustrations = 0;
   for (const MeasuredClaim& claim : claims) {
     const Judgement* leading = claim.shown().leading();
     if (leading == nullptr) continue;
+    illustrations += claim.outcome() == Outcome::kIllustrated ? 1 : 0;
+    if (claim.outcome() == Outcome::kIllustrated) continue;
     ++(claim.shown().real() != nullptr ? real : simulated);
     if (leading->rounds < claim.experiment.rounds_in(leading->environment)) ++reduced;
   }
   std::string words =
-      fmt::format("Claims: {}. Measured in a real environment: {}. Measured in the simulator only: {}.",
+      fmt::format("Claims: {}. Tested in a real environment: {}. Tested in the simulator only: {}.",
                   claims.size(), real, simulated);
-  if (claims.size() > real + simulated)
-    words += fmt::format(" Not measured yet: {}.", claims.size() - real - simulated);
+  if (illustrations > 0) words += fmt::format(" Only illustrated: {}.", illustrations);
+  if (claims.size() > real + simulated + illustrations)
+    words += fmt::format(" Not measured yet: {}.", claims.size() - real - simulated - illustrations);
   if (reduced > 0) words += fmt::format(" Verdicts from fewer runs than planned: {}.", reduced);
   const auto is_piloted = [](const MeasuredClaim& claim) { return claim.experiment.claim->piloted; };
   if (const auto piloted = std::ranges::count_if(claims, is_piloted); piloted > 0)
@@ -296,7 +281,7 @@ std::string render_claims_index(const Series& series, const std::vector<Measured
   std::string topics;
   for (const auto& [topic, list] : claims_by_topic(series, claims))
     topics += "<h3>" + escape_html(topic) + "</h3>" + claims_table(series, list);
-  page.sections.push_back({"topics", "Related", {"Related experiments", topics}});
+  page.sections.push_back({"topics", "Further", {"Further questions", topics}});
   page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
   return report::render_page(page);
 }

@@ -28,8 +28,7 @@ using ClaimList = std::vector<const MeasuredClaim*>;
 
 inline constexpr const char* kOutcomesExplained =
     "Confirmed means that the measurements agree with the episode, and corrected that they contradict it. "
-    "Beyond the episode means that the episode raises the topic, but does not say what was tested. "
-    "A result is different in another setting if it crosses the bound that decided it.";
+    "The others ask what the episode does not answer, or only illustrate its statement with a model.";
 
 /// Those that name the episode, also as a related one.
 [[nodiscard]] ClaimList claims_of(const Episode& episode, const std::vector<MeasuredClaim>& claims);
@@ -57,10 +56,6 @@ inline constexpr const char* kOutcomesExplained =
 
 /// Why an episode has no claim, or which part of it has none. Empty: nothing is to be said.
 [[nodiscard]] std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims);
-/// The outcome, or the verdict of a claim without a stance, or "not measured".
-[[nodiscard]] std::string result_words(const Experiment& experiment, const Results& results);
-/// "confirmed (real processes only)", "supported (simulator only)", "not measured".
-[[nodiscard]] std::string status_words(const Experiment& experiment, const Results& results);
 /// "24 confirmed, 4 corrected". Empty: nothing has been measured.
 [[nodiscard]] std::string tally_words(const std::vector<MeasuredClaim>& claims);
 /// In which environments the claims were measured.

@@ -4,6 +4,7 @@
 #include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
 #include "controller/report/encode.h"
+#include "controller/report/experiments/claim_answer.h"
 #include "controller/report/experiments/plots.h"
 
 #include <fmt/format.h>
@@ -33,16 +34,27 @@ std::string episode_ids(const Claim& claim) {
   return markdown(fmt::format("{}", fmt::join(claim.episodes, ", ")));
 }
 
-/// The statement, what the episode holds of it, and what was measured.
-std::string claim_paragraph(const MeasuredClaim& claim, const std::string& pages) {
-  const Experiment& experiment = claim.experiment;
-  const Judgement* leading = claim.shown().leading();
-  const std::string rival = rival_sentences(claim);
-  return fmt::format("**{}.** {}: {}{}{}\n\n", markdown(as_title(status_words(experiment, claim.shown()))),
-                     has_stance(experiment) ? stance_words(experiment) : "Tested",
-                     page_link(experiment.statement, claim, pages),
-                     leading == nullptr ? "" : " " + markdown(finding_of(experiment, *leading)),
-                     rival.empty() ? "" : " " + markdown(rival));
+/// Its finding is left out if it was not measured.
+std::string answer_markdown(const MeasuredClaim& claim) {
+  std::string text = fmt::format("**{}.**", markdown(answer_words(claim, claim.shown())));
+  if (claim.shown().leading() == nullptr) return text + "\n\n";
+  return fmt::format("{} {}\n\n{}\n\n", text, markdown(answer_details(claim, claim.shown())),
+                     markdown(standing_sentences(claim.experiment, claim.shown())));
+}
+
+std::string question_rows(const ClaimList& claims, const std::string& pages, bool with_outcome) {
+  std::string text = fmt::format("|Episode|Question|Answer|Ran on|{}\n|---|---|---|---|{}\n",
+                                 with_outcome ? "The episode is|" : "", with_outcome ? "---|" : "");
+  for (const MeasuredClaim* claim : claims) {
+    const Experiment& experiment = claim->experiment;
+    const bool is_measured = claim->shown().leading() != nullptr;
+    text += fmt::format("|{}|{}|**{}**|{}|{}\n", episode_ids(*experiment.claim),
+                        page_link(question_of(experiment), *claim, pages),
+                        markdown(answer_words(*claim, claim->shown())),
+                        is_measured ? markdown(ran_on_words(experiment, claim->shown())) : "",
+                        with_outcome ? fmt::format("{}|", to_text(claim->outcome())) : "");
+  }
+  return text + "\n";
 }
 
 /// No line of a setup begins with a backtick, so none ends the block.
@@ -59,23 +71,8 @@ std::string errata_markdown(const Episode& episode, const std::string& lead) {
 
 std::string statements_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
                                 const std::string& pages) {
-  std::string text;
-  for (const MeasuredClaim* claim : stated_claims(series, claims)) {
-    const Experiment& experiment = claim->experiment;
-    const Judgement* leading = claim->shown().leading();
-    const bool is_simulated = leading != nullptr && claim->shown().real() == nullptr;
-    text += fmt::format(
-        "|{}|{}{}|**{}{}.** {}|\n", episode_ids(*experiment.claim),
-        experiment.claim->stance == Stance::kWarnsAgainst ? "It is a mistake to believe: " : "",
-        page_link(experiment.statement, *claim, pages), as_title(result_words(experiment, claim->shown())),
-        is_simulated ? ", only simulated" : "",
-        leading == nullptr ? "" : markdown(finding_of(experiment, *leading)));
-  }
-  if (!text.empty())
-    text =
-        "Each statement links to its whole setup, and to the same test in another setting.\n\n"
-        "|Episode|It says|What was found|\n|---|---|---|\n" +
-        text + "\n";
+  const ClaimList stated = stated_claims(series, claims);
+  std::string text = stated.empty() ? "" : question_rows(stated, pages, /*with_outcome=*/true);
   for (const Episode& episode : series.episodes)
     text += errata_markdown(episode, markdown(episode.id) + ": ");
   return text.empty() ? text : "## What the episodes state\n\n" + text;
@@ -84,12 +81,11 @@ std::string statements_markdown(const Series& series, const std::vector<Measured
 std::string related_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
                              const std::string& pages) {
   std::string text;
-  for (const auto& [topic, list] : claims_by_topic(series, claims)) {
-    std::vector<std::string> links;
-    for (const MeasuredClaim* claim : list) links.push_back(page_link(claim->experiment.name, *claim, pages));
-    text += fmt::format("- {}: {}\n", markdown(topic), fmt::join(links, ", "));
-  }
-  return text.empty() ? text : "## Related experiments\n\n" + text + "\n";
+  for (const auto& [topic, list] : claims_by_topic(series, claims))
+    text += fmt::format("### {}\n\n{}", markdown(topic), question_rows(list, pages, /*with_outcome=*/false));
+  return text.empty()
+             ? text
+             : "## Further questions\n\nThe episodes raise these topics, but give no answer.\n\n" + text;
 }
 
 std::string episodes_markdown(const Series& series, const std::vector<MeasuredClaim>& claims,
@@ -178,11 +174,13 @@ std::string render_episode_markdown(const Episode& episode, const std::vector<Me
   for (const MeasuredClaim* claim : claims_of(episode, claims)) {
     text += is_related(episode, *claim)
                 ? fmt::format("Related, from {}: {}\n\n", episode_ids(*claim->experiment.claim),
-                              page_link(claim->experiment.name, *claim, "."))
-                : claim_paragraph(*claim, ".") + setup_markdown(*claim);
+                              page_link(question_of(claim->experiment), *claim, "."))
+                : fmt::format("## {}\n\n{}", page_link(question_of(claim->experiment), *claim, "."),
+                              answer_markdown(*claim));
   }
   for (const auto& [title, path] : episode.examples)
-    text += fmt::format("Example: [{}](../../{}).\n\n", markdown(title), markdown(path));
+    text += fmt::format("See also: [{}](../../{}).\n\n", markdown(title),
+                        replace_all(markdown(path), "\\#", "#"));
   if (!episode.untested.empty()) text += fmt::format("Not tested: {}\n\n", markdown(episode.untested));
   return text + fmt::format("See also [all episodes]({}).\n", index);
 }
@@ -192,34 +190,34 @@ std::string render_claim_markdown(const MeasuredClaim& measured, const std::stri
   const Claim& claim = *experiment.claim;
   const Results& results = measured.shown();
   const Judgement* leading = results.leading();
-  std::string text = fmt::format(
-      "# {}\n\n{}\n\n{} ({}):\n\n> {}\n\n**{}{}.**", experiment.name, kGenerated,
-      has_stance(experiment) ? stance_words(experiment) : "The statement", episode_ids(claim),
-      markdown(experiment.statement),
-      has_stance(experiment) && measured.outcome() <= Outcome::kCorrected ? "The episode is " : "Result: ",
-      status_words(experiment, results));
-  text += (leading == nullptr ? "" : " " + markdown(finding_of(experiment, *leading))) + "\n\n";
-  text += paragraphs_markdown(rival_sentences(measured)) + "## Setup\n\n" +
-          paragraphs_markdown(experiment.setup) + setup_markdown(measured);
+  std::string text = fmt::format("# {}\n\n{}\n\n{}", markdown(question_of(experiment)), kGenerated,
+                                 answer_markdown(measured));
+  if (!curves_plot(experiment, results).empty())
+    text += fmt::format("![The mean at each level]({}.curve.svg)\n\n", experiment.name);
+  if (!checks_plot(experiment, results).empty())
+    text += fmt::format("![The result of each run]({}.svg)\n\n", experiment.name);
+  text += "## What was done\n\n" + paragraphs_markdown(experiment.setup);
   if (const std::string program = markdown(program_of(experiment)); !program.empty())
     text += fmt::format("The nodes run [{0}](../../claims/{0}) in virtual time.\n\n", program);
-  text += "## The episode and the theory\n\n" + paragraphs_markdown(claim.context) +
-          paragraphs_markdown(source_sentence(claim)) + paragraphs_markdown(claim.theory);
+  text +=
+      fmt::format("<details markdown>\n<summary>The plans, with every setting</summary>\n\n{}</details>\n\n",
+                  setup_markdown(measured));
+  text += fmt::format("## The episode and the theory\n\n{} ({}):\n\n> {}\n\n",
+                      has_stance(experiment) ? stance_words(experiment) : "The statement", episode_ids(claim),
+                      markdown(experiment.statement)) +
+          paragraphs_markdown(claim.context) + paragraphs_markdown(source_sentence(claim)) +
+          paragraphs_markdown(claim.theory);
   if (leading != nullptr) {
     text += "## Results\n\n";
     if (claim.expect && claim.expect != leading->answer) {
       text += fmt::format("The verdict is “{}”, but the prediction was “{}”.\n\n", to_text(leading->answer),
                           to_text(*claim.expect));
     }
-    if (!curves_plot(experiment, results).empty())
-      text += fmt::format("![The mean at each level]({}.curve.svg)\n\n", experiment.name);
-    if (!checks_plot(experiment, results).empty())
-      text += fmt::format("![The result of each run]({}.svg)\n\n", experiment.name);
     text += trials_markdown(experiment, results, false) + trials_markdown(experiment, results, true);
   }
   for (const MeasuredClaim& rival : measured.rival) {
     if (rival.shown().leading() == nullptr) continue;
-    text += "## The rival setting\n\n";
+    text += "## The rival setting\n\n" + paragraphs_markdown(rival_sentences(measured));
     if (!curves_plot(rival.experiment, rival.shown()).empty())
       text += fmt::format("![The mean at each level]({}.curve.svg)\n\n", rival.experiment.name);
     text += fmt::format("{}{}To repeat it, run `ordeal claims run {} --rival`.\n\n",

@@ -4,6 +4,7 @@
 #include "controller/experiments/finding.h"
 #include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
+#include "controller/report/experiments/claim_answer.h"
 #include "controller/report/experiments/claims_index.h"
 #include "controller/report/experiments/plots.h"
 #include "controller/report/page.h"
@@ -37,24 +38,6 @@ const Look& look_of(Answer answer) {
       {"vacuous", "∅", "The experiment did not work as designed, so its figures decide nothing."},
   }};
   return kLooks[static_cast<std::size_t>(answer)];
-}
-
-const Look& look_of(const Experiment& experiment, Answer answer) {
-  static constexpr std::array<Look, 3> kLooks = {{
-      {"valid", "✓", "The measurements agree with the episode."},
-      {"unknown", "!", "The measurements contradict the episode."},
-      {"beyond", "+", "The result neither confirms nor corrects the episode."},
-  }};
-  const Outcome outcome = outcome_of(experiment, answer);
-  return outcome == Outcome::kUndecided ? look_of(answer) : kLooks[static_cast<std::size_t>(outcome)];
-}
-
-/// "Confirmed" alone would seem to be about the statement, which the episode may have warned against.
-std::string result_name(const Experiment& experiment, Answer answer) {
-  if (!has_stance(experiment)) return std::string(to_text(answer));
-  const Outcome outcome = outcome_of(experiment, answer);
-  const bool is_about_episode = outcome == Outcome::kConfirmed || outcome == Outcome::kCorrected;
-  return fmt::format("{}{}", is_about_episode ? "episode " : "", to_text(outcome));
 }
 
 std::string tag_html(std::string_view style, std::string_view text) {
@@ -91,18 +74,25 @@ std::string with_unbroken_shares(std::string text) {
   return replace_all(std::move(text), " %", "&nbsp;%");
 }
 
-std::string verdict_summary(const Experiment& experiment, const Results& results) {
+/// `claim` is null for the page that a run writes, which does not know the rival's result.
+std::string verdict_summary(const Experiment& experiment, const Results& results,
+                            const MeasuredClaim* claim) {
   const Judgement& leading = *results.leading();
-  const Look& look = look_of(experiment, leading.answer);
+  const MeasuredClaim alone{experiment, {}};
+  const MeasuredClaim& asked = claim != nullptr ? *claim : alone;
+  const Look& look =
+      look_of(experiment.claim && rival_decides(asked, results) ? Answer::kDepends : leading.answer);
   std::string html = fmt::format(R"(<section class="verdict {}" aria-label="Verdict">)", look.style);
   html += paragraph(disagreement_sentence(results), "notice");
   html += fmt::format(R"(<p class="stamp"><span class="mark" aria-hidden="true">{}</span>{}</p>)", look.mark,
-                      as_title(result_name(experiment, leading.answer)));
-  const bool has_finding = experiment.claim && !experiment.claim->finding.empty();
-  for (const std::string& sentence :
-       has_finding ? std::vector{finding_of(experiment, leading)} : finding_sentences(experiment, leading))
+                      experiment.claim ? escape_html(answer_words(asked, results))
+                                       : as_title(std::string(to_text(leading.answer))));
+  for (const std::string& sentence : experiment.claim ? std::vector{answer_details(asked, results)}
+                                                      : finding_sentences(experiment, leading))
     html += with_unbroken_shares(paragraph(sentence, "says"));
-  std::string lead = fmt::format("{} {}", look.meaning, evidence_sentences(experiment, results));
+  std::string lead =
+      fmt::format("{} {}", experiment.claim ? standing_sentences(experiment, results) : look.meaning,
+                  evidence_sentences(experiment, results));
   if (results.environments.size() > 1) {
     lead += fmt::format(" The figures above are from the runs {} {}.",
                         leading.environment == kSimulator ? "in the" : "on",
@@ -117,8 +107,8 @@ SectionContent setup_section(const Experiment& experiment, const Results& result
   if (experiment.claim) {
     for (const std::string& sentence : disclosure_sentences(experiment)) html += paragraph(sentence);
   }
-  html += R"(<pre class="setup">)" +
-          escape_html(claim != nullptr ? setup_text(*claim) : setup_text(experiment)) + "</pre>";
+  html += R"(<details><summary>The plans, with every setting</summary><pre class="setup">)" +
+          escape_html(claim != nullptr ? setup_text(*claim) : setup_text(experiment)) + "</pre></details>";
   std::string terms =
       "A plan is one combination of settings. Each plan is run repeatedly, with different random seeds.";
   if (results.simulated() != nullptr && program_of(experiment).empty())
@@ -158,7 +148,9 @@ SectionContent background_section(const Experiment& experiment, const Results& r
   const Claim& claim = *experiment.claim;
   std::string html = fmt::format("<h3>What the series says ({})</h3>",
                                  escape_html(fmt::format("{}", fmt::join(claim.episodes, ", "))));
-  html += paragraph(claim.context.empty() ? experiment.statement : claim.context);
+  html += paragraph(fmt::format("{}: {}", has_stance(experiment) ? stance_words(experiment) : "The statement",
+                                experiment.statement));
+  html += paragraph(claim.context);
   html += paragraph(source_sentence(claim), "lead");
   html += "<h3>What theory predicts</h3>" + paragraph(claim.theory);
   if (claim.expect) {
@@ -348,21 +340,15 @@ SectionContent repeat_section(const Experiment& experiment, const Results& resul
 
 }  // namespace
 
-std::string result_tag(const Experiment& experiment, Answer answer) {
-  return tag_html(look_of(experiment, answer).style, result_name(experiment, answer));
-}
-
 std::string render_experiment_page(const Experiment& experiment, const Results& results,
                                    const std::string& command, const MeasuredClaim* claim) {
-  std::string lead = experiment.claim ? "Claim: " : "";
-  if (has_stance(experiment)) lead = fmt::format("{}: ", stance_words(experiment));
-  report::Page page{experiment.name, lead + experiment.statement};
-  page.summary = verdict_summary(experiment, results);
+  report::Page page{experiment.name, question_of(experiment)};
+  page.summary = verdict_summary(experiment, results, claim);
   page.extra_styles = {&report::assets::experiment_css};
   page.sections = {
+      {"result", "Result", result_section(experiment, results)},
       {"setup", "Setup", setup_section(experiment, results, claim)},
       {"background", "Episode and theory", background_section(experiment, results)},
-      {"result", "Result", result_section(experiment, results)},
       {"rival", "Rival", rival_section(claim)},
       {"goodput", "Goodput", goodput_section(experiment, results)},
       {"figures", "Figures", figures_section(experiment, results)},

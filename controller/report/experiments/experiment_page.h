@@ -16,7 +16,4 @@ struct MeasuredClaim;
                                                  const std::string& command,
                                                  const MeasuredClaim* claim = nullptr);
 
-/// The outcome as a coloured label, in HTML. Without a stance, it is the verdict.
-[[nodiscard]] std::string result_tag(const Experiment& experiment, Answer answer);
-
 }  // namespace ordeal::experiments

@@ -129,7 +129,10 @@ class Terminal(unittest.TestCase):
         self.assertLessEqual(max(map(len, lines)), 80)
         self.assertIn("! S1.E05  Collapse under load", "\n".join(lines))
         details = self.piped("claims", "S1.E05")
-        self.assertIn("cliff-at-71: corrected", details)
+        self.assertRegex(details, r"cliff-at-71: Is 71 % .*\?\n +No\. ")
+        self.assertLessEqual(len(details.splitlines()), 40)
+        self.assertLessEqual(max(map(len, details.splitlines())), 110)
+        self.assertIn("commit-wait-orders-writes: ", self.piped("claims", "truetime"))
         self.assertNotIn("pick-two", details)
 
     def test_verbose_adds_the_reasoning_and_wraps_nothing(self):

@@ -226,14 +226,15 @@ TEST_F(ExperimentProgram, GivesEachClaimItsExpectedVerdictInTheSimulator) {
   EXPECT_THAT(read_file(path("all/pick-two.svg")), HasSubstr("of 10 runs"));
   EXPECT_THAT(read_file(path("store/experiments/index.html")), HasSubstr("S1b.E09"));
   EXPECT_THAT(run_program({"ordeal", "claims", "S1.E09", "--store", path("store")}).out,
-              AllOf(HasSubstr("pick-two: confirmed (simulator only)\n"), HasSubstr("Yours: With two of five"),
-                    HasSubstr("Published, confirmed")));
+              AllOf(HasSubstr("pick-two: In a partition, "), HasSubstr("Yours: No. With two of five"),
+                    HasSubstr("Published: No.")));
 }
 
 TEST_F(ExperimentProgram, ShowsAPublishedResultOfEveryClaimOnANewInstall) {
   const std::string listed = run_program({"ordeal", "claims", "list", "--store", path("empty")}).out;
-  EXPECT_THAT(listed, HasSubstr("), published\n"));
-  EXPECT_THAT(listed, Not(HasSubstr("not measured")))
+  EXPECT_THAT(listed, Not(HasSubstr("Is this true?"))) << "Give the claim a `question`";
+  EXPECT_THAT(listed, HasSubstr("Ran on etcd and "));
+  EXPECT_THAT(listed, Not(HasSubstr("Not measured")))
       << "Measure it, and run `ordeal claims report --publish`";
   EXPECT_THAT(listed, Not(HasSubstr("Yours:")));
 }
@@ -252,7 +253,7 @@ TEST_F(ExperimentProgram, MeasuresARivalApartFromItsClaim) {
       {"ordeal", "claims", "run", "long-timeouts-stall", "--rival", "--runs", "6", "--store", path("store")});
   EXPECT_THAT(finished.out, HasSubstr("verdict: refuted, as predicted")) << finished.err;
   EXPECT_TRUE(fs::exists(path("store/experiments/long-timeouts-stall-rival")));
-  EXPECT_THAT(run_program({"ordeal", "claims", "S2.E20", "--store", path("store")}).out,
+  EXPECT_THAT(run_program({"ordeal", "claims", "S2.E20", "--setup", "--store", path("store")}).out,
               AllOf(HasSubstr("A different verdict in another setting"), Not(HasSubstr("Yours:"))));
 }
 
@@ -287,9 +288,9 @@ TEST_F(ExperimentProgram, DropsAPublishedResultWhoseProgramHasChanged) {
     return run_program({"ordeal", "claims", "list", "--folder", path("claims"), "--store", path("empty")})
         .out;
   };
-  EXPECT_THAT(listed(), HasSubstr("ntp-within-10-ms: confirmed (simulator only), published"));
+  EXPECT_THAT(listed(), HasSubstr("to within 10 ms?\n    It depends on "));
   std::ofstream(path("claims/programs/ntp.py"), std::ios::app) << "# changed\n";
-  EXPECT_THAT(listed(), HasSubstr("ntp-within-10-ms: not measured"));
+  EXPECT_THAT(listed(), HasSubstr("to within 10 ms?\n    Not measured"));
 }
 
 TEST_F(ExperimentProgram, KeepsTheManualEqualToThePublishedResults) {

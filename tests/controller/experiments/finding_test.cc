@@ -3,6 +3,7 @@
 #include "controller/experiments/result_json.h"
 #include "controller/experiments/setup.h"
 #include "controller/experiments/words.h"
+#include "controller/report/experiments/claim_answer.h"
 #include "controller/report/experiments/claims_markdown.h"
 #include "controller/report/experiments/experiment_page.h"
 #include "controller/report/experiments/plots.h"
@@ -172,14 +173,30 @@ TEST(Finding, AnEpisodeThatIsOnlyRelatedGetsNoOutcome) {
   const Experiment claim = claim_with(kBelief).value();
   const Series series{"", {{"E1", "Safety", ""}, {"E2", "Outline", ""}}};
   const std::vector<MeasuredClaim> claims = {{claim, {{with_violations(claim, {})}, {}}}};
-  EXPECT_THAT(
-      render_claims_markdown(series, claims, "all"),
-      AllOf(HasSubstr(
-                "|E1|It is a mistake to believe: [It is safe.](all/safe.md)|**Corrected, only simulated.** "),
-            HasSubstr("|[E1 Safety](all/episode.E1.md)|1 corrected|"),
-            HasSubstr("|[E2 Outline](all/episode.E2.md)|see its page|")));
+  EXPECT_THAT(render_claims_markdown(series, claims, "all"),
+              AllOf(HasSubstr("|E1|[Is this true? It is safe.](all/safe.md)|**Yes**|Ordeal's own store, "
+                              "simulated|corrected|"),
+                    HasSubstr("|[E1 Safety](all/episode.E1.md)|1 corrected|"),
+                    HasSubstr("|[E2 Outline](all/episode.E2.md)|see its page|")));
   EXPECT_THAT(render_episode_markdown(series.episodes[1], claims, "../all.md"),
               AllOf(HasSubstr("Related, from E1"), Not(HasSubstr("orrected"))));
+}
+
+TEST(Finding, TheAnswerDependsOnASettingOnlyIfTheRivalHasAnotherVerdict) {
+  const Experiment claim = claim_with("form: always, depends_on: the load").value();
+  const Results holds{{with_violations(claim, {})}, {}};
+  const Results fails{{with_violations(claim, {{0, 1}})}, {}};
+  EXPECT_EQ(answer_words({claim, {}}, {}), "Not measured");
+  EXPECT_EQ(answer_words({claim, fails}, fails), "No");
+  EXPECT_EQ(answer_words({claim, holds, {}, "", {{claim, holds}}}, holds), "Yes");
+  EXPECT_EQ(answer_words({claim, holds, {}, "", {{claim, fails}}}, holds), "It depends on the load");
+}
+
+TEST(Finding, AnIllustrationConfirmsNothing) {
+  const Experiment claim = claim_with("form: always, stance: asserts, illustration: true").value();
+  const std::vector<MeasuredClaim> claims = {{claim, {{with_violations(claim, {})}, {}}}};
+  EXPECT_EQ(tally_words(claims), "1 illustrated");
+  EXPECT_THAT(coverage_sentences(claims), HasSubstr("simulator only: 0. Only illustrated: 1."));
 }
 
 TEST(Finding, AHeadingIsNeitherConfirmedNorCorrected) {
