@@ -31,6 +31,7 @@ class ControlObserver final : public Observer {
 /// Null: nothing stands in its way.
 const char* obstacle_to_control(const CampaignOptions& options) {
   if (!options.attach.empty()) return "Ordeal cannot start a fresh copy of an attached system";
+  if (options.plan.is_inspected) return "--inspect was given";
   if (!options.plays_control) return "--no-control was given";
   if (options.is_brief) return "no control follows a trial of a search, or a run in a virtual machine";
   return env::interrupts() > 0 ? "the run was interrupted" : nullptr;

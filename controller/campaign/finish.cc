@@ -1,5 +1,6 @@
 #include "controller/campaign/finish.h"
 
+#include "controller/report/headline/headline.h"
 #include "controller/systems/builtin/builtin_system.h"
 
 #include <utility>
@@ -57,6 +58,12 @@ Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decisi
                              const FinishOptions& options) {
   RunResult result;
   if (options.plan != nullptr) describe_system(*options.plan, input);
+  if (const std::optional<verdict::NewSymptom>& told = decision.new_symptom) {
+    input.headline =
+        report::make_headline(input.history, {told->finding}, input.info.leaders, input.info.nodes);
+    if (told->finding.witnesses.size() <= 1) input.headline->witness = told->witness;
+  }
+  input.without_known = decision.without_known;
   input.findings = std::move(decision.findings);
   input.rounds = std::move(decision.rounds);
   input.summary.vacuous = std::move(decision.vacuous);

@@ -8,6 +8,7 @@
 #include "controller/plan/model_rules.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/round_choice.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"
@@ -68,6 +69,10 @@ void choose_nemesis(const std::string& text, Plan& plan) {
   plan.random_faults->kinds = split_commas(text);
   plan.random_faults->outage = Duration();
   plan.random_faults->overtime = false;
+}
+
+bool is_of_nemesis_flag(const PlanOptions& options, const PlanProblem& problem) {
+  return options.nemesis && problem.path == "faults.random.kinds";
 }
 
 Status choose_fencing(const PlanOptions& options, Plan& plan) {
@@ -233,6 +238,7 @@ Status load_system_of(const std::optional<SystemDescription>& described, const P
                       MadePlan& made) {
   Plan& plan = made.plan;
   if (const auto problem = described ? env::find_undeclared_fault(*described, plan) : std::nullopt) {
+    if (is_of_nemesis_flag(options, *problem)) return invalid_argument("--nemesis " + problem->message);
     const std::string place = place_in_plan(options, made, problem->path);
     return invalid_argument(
         fmt::format("{}{}{} {}", place, place.empty() ? "" : ": ", problem->path, problem->message));
@@ -283,6 +289,8 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
       return invalid_argument(
           fmt::format("{}: {} {}", place, problem->path, terminal_text(problem->message, 2000)));
   }
+  if (const auto problem = find_problem(plan); problem && is_of_nemesis_flag(options, *problem))
+    return invalid_argument("--nemesis " + problem->message);
   if (Status status = check_plan(plan); !status.ok()) return status.error();
   if (options.simulated && !plan.maelstrom) {
     if (const auto settings = sim::Settings::read(plan); !settings.ok()) return settings.error();
@@ -290,6 +298,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     if (Status status = load_system_of(system, options, *made); !status.ok()) return status.error();
     adapt_expectations(options, written, plan);  // A rolling fault has a step for each of the system's nodes.
   }
+  if (Status status = choose_rounds(options.only, options.skip, plan); !status.ok()) return status.error();
   return made;
 }
 

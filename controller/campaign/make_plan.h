@@ -41,6 +41,8 @@ struct PlanOptions {
   bool open_loop = false;
   std::optional<std::string> nemesis = {};
   std::vector<std::string> plants = {};
+  std::vector<std::string> only = {};
+  std::vector<std::string> skip = {};
 };
 
 struct MadePlan {

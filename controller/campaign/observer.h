@@ -13,8 +13,10 @@ namespace ordeal::campaign {
 
 enum class NoteKind : std::uint8_t {
   kSetup,    ///< before the load: dead runs that were removed, changes to the plan
-  kRun,      ///< during the run: leader changes, faults
+  kRun,      ///< during the run: what the user should know
   kCleanup,  ///< a process or resource that did not go away cleanly
+  kStep,     ///< what every run does: faults, heals, leader changes
+  kCommand,  ///< a line that the user will copy, so it must stay whole
 };
 
 /// Called in the thread and process of whoever started the run. A slow observer does not delay the run.

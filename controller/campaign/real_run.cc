@@ -6,6 +6,7 @@
 #include "controller/campaign/control_run.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
+#include "controller/campaign/inspection.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
@@ -268,6 +269,7 @@ class Campaign {
     real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop->workload())};
     real_.faults_left_out = env::left_out_text(plan);
     if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();
+    if (plan.is_inspected) inspect(loop->workload());
     real_.missing_logs = options_.system->keep_logs(plan, folders_, *cluster_);
     const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
@@ -284,6 +286,25 @@ class Campaign {
     for (auto& own : options_.system->own_checkers(plan, folders_)) checkers_.push_back(std::move(own));
     if (recorder_->failure()) return *recorder_->failure();
     return {};
+  }
+
+  /// The logs and the system's own checkers need a stopped cluster, so they have no part in this.
+  void inspect(const Workload& workload) {
+    Result<HistoryTable> history = recorder_->read_history();
+    if (history.ok() && masks_.any()) history = masks_.unmask(*history);
+    if (!history.ok()) return;  // Ignored: the verdict meets the same error.
+    report::ReportInput input;
+    input.history = *std::move(history);
+    CheckLimits limits;
+    limits.seconds = options_.check_seconds;
+    input.findings = check_history(input.history, make_checkers(workload, real_.fitted), limits);
+    input.summary = summary_;
+    input.info = info_;
+    input.real = real_;
+    if (auto found = assertions_ ? verdict::judge_assertions(assertions_->seen()) : std::nullopt)
+      input.real->own_findings.push_back(*std::move(found));
+    offer_inspection(options_.plan, std::move(input), *cluster_, observer_,
+                     [&] { recorder_->progress(summary_.progress, os::monotonic_now()); });
   }
 
   /// Starts the clients that are processes of their own.
@@ -327,6 +348,7 @@ class Campaign {
       if (assertions_) assertions_->follow(os::monotonic_now() - start);
       recorder_->progress(progress, os::monotonic_now());
     };
+    hooks.on_step = [&](const std::string& step) { observer_.note(NoteKind::kStep, step); };
     hooks.on_note = [&](const std::string& note) { observer_.note(NoteKind::kRun, note); };
     // A history that cannot be written is like an operator who asks to end: heal, and stop.
     hooks.interrupted = [&] { return env::interrupts() + (recorder_->failure() ? 1U : 0U); };
@@ -455,6 +477,9 @@ report::RunInfo describe_run(const CampaignOptions& options, const std::filesyst
   info.node_names = options.plan.system.node_names;
   info.system_folder = options.plan.system.folder;
   info.plants = options.plan.plants;
+  info.known = options.plan.system.known;
+  // So that the rounds have their names while the run goes on. Its end adds what it has seen.
+  info.components = components_of(options.plan, {roles_in_use(options.plan), {}, {}, {}, {}});
   info.versions = report::build_versions();
   if (options.attach.empty() && options.place->runs_local_programs && !options.place->is_guest) {
     const std::string version = options.system->version(options.plan);

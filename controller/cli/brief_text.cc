@@ -7,6 +7,7 @@
 #include "controller/cli/terminal.h"
 #include "controller/report/anomaly_words.h"
 #include "controller/report/headline/subject.h"
+#include "controller/report/known_text.h"
 #include "controller/report/node_names.h"
 #include "controller/results/verdict_text.h"
 #include "controller/run/command_terms.h"
@@ -220,7 +221,8 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
   std::string out;
   for (const std::string& reason : texts_of(verdict.vacuous))
     out += fmt::format("vacuous: {}\n", terminal_text(reason, 2000));
-  return fit_output(out + report::unchecked_text(verdict.unchecked));
+  out += report::unchecked_text(verdict.unchecked);
+  return fit_output(verdict.without_known ? out + report::known_words(verdict) + "\n" : out);
 }
 
 }  // namespace ordeal::cli

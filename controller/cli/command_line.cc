@@ -45,8 +45,19 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
   command.add_flag("--json", results.json,
                    "Print the result as JSON, and send all other output to standard error.");
   if (name == "compare") return;  // It has no test that could fail.
-  add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
-      ->check([](const std::string& text) { return text.empty() ? "is empty" : ""; });
+  const auto is_named = [](const std::string& text) { return text.empty() ? "is empty" : ""; };
+  CLI::Option* junit =
+      add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
+          ->check(is_named);
+  if (name != "run" && name != "check" && name != "search" && name != "merge") return;
+  add_value(command, "--summary", "FILE", results.summary,
+            "Write the result to FILE as Markdown, for the page of a CI job.")
+      ->check(is_named);
+  if (name == "search") return;  // Its cases are problems.
+  command
+      .add_flag("--junit-names", results.junit_names,
+                "Call each round's JUnit case by the round's name, which is the same in every run.")
+      ->needs(junit);
 }
 
 std::vector<std::string_view> command_names(const CLI::App& app) {
@@ -129,6 +140,7 @@ void take_plan_word(const CLI::App& command, PlanOptions& options) {
 }
 
 void parse_words(CLI::App& app, std::vector<std::string> words) {
+  if (std::ranges::count(words, "-h") > 0 && std::ranges::count(words, "--help") == 0) prefer_brief_help();
   if (!words.empty() && words.front() == "help") {
     words.erase(words.begin());
     const std::vector<std::string_view> names = command_names(app);

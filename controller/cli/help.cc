@@ -1,5 +1,8 @@
 #include "controller/cli/help.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <memory>
 #include <sstream>
@@ -9,6 +12,11 @@
 
 namespace ordeal::cli {
 namespace {
+
+bool& prefers_brief_help() {
+  static bool prefers = false;
+  return prefers;
+}
 
 /// Entries under headings. The headings keep the order in which they were first named.
 class HelpSections {
@@ -34,6 +42,12 @@ class HelpSections {
 class HelpFormatter final : public CLI::Formatter {
  public:
   std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode /*mode*/) const override {
+    const std::string whole = whole_help(app, name);
+    const bool fits = std::ranges::count(whole, '\n') <= kScreenLines;
+    return fits || !prefers_brief_help() ? whole : brief_help(*app, std::move(name));
+  }
+
+  std::string whole_help(const CLI::App* app, std::string name) const {
     HelpSections sections;
     add_commands(*app, sections);
     add_flags(*app, sections);
@@ -55,6 +69,41 @@ class HelpFormatter final : public CLI::Formatter {
   static constexpr std::size_t kCommandColumn = 14;
   static constexpr std::size_t kFlagColumn = 30;
   static constexpr std::size_t kWidth = 100;
+  static constexpr std::ptrdiff_t kScreenLines = 24;
+
+  /// One line for each flag or command, or for each group of the program's own commands.
+  std::string brief_help(const CLI::App& app, std::string name) const {
+    constexpr std::size_t kEntriesMax = 14;
+    constexpr std::size_t kBriefColumn = 24;
+    std::vector<std::pair<std::string, std::string>> entries;
+    for (const HelpGroup& group : app.get_parent() == nullptr ? command_groups() : std::vector<HelpGroup>())
+      entries.emplace_back(group.heading, fmt::to_string(fmt::join(group.names, ", ")));
+    for (const CLI::App* command :
+         entries.empty() ? app.get_subcommands(nullptr) : std::vector<const CLI::App*>())
+      entries.emplace_back(command->get_name(), first_sentence(command->get_description()));
+    for (const CLI::Option* option : brief_flags(app))
+      entries.emplace_back(fmt::format("{} {}", option->get_name(), value_name(*option)),
+                           first_sentence(option->get_description()));
+    entries.resize(std::min(entries.size(), kEntriesMax));
+    std::string out = wrapped("", first_sentence(app.get_description()), 0) + make_usage(&app, name) + "\n";
+    for (const auto& [label, text] : entries) {
+      const std::string line = fmt::format("  {:<{}}  {}", label, kBriefColumn - 4, text);
+      out += (line.size() > kWidth ? line.substr(0, line.rfind(' ', kWidth - 4)) + " ..." : line) + "\n";
+    }
+    const std::vector<HelpExample> examples = help_examples(command_path(app));
+    if (!examples.empty()) out += fmt::format("\nExample: {}\n", examples.front().line);
+    return out + fmt::format("Run `{} --help` for the rest.\n", name);
+  }
+
+  static std::vector<const CLI::Option*> brief_flags(const CLI::App& app) {
+    std::vector<const CLI::Option*> flags;
+    for (const std::string_view flag : common_flags(command_path(app)))
+      flags.push_back(app.get_option(std::string(flag)));
+    if (!flags.empty()) return flags;
+    return app.get_options([&app](const CLI::Option* option) {
+      return option->nonpositional() && is_listed(app, *option) && option != app.get_help_ptr();
+    });
+  }
 
   static void add_commands(const CLI::App& app, HelpSections& sections) {
     std::vector<const CLI::App*> rest = app.get_subcommands(nullptr);
@@ -109,9 +158,13 @@ class HelpFormatter final : public CLI::Formatter {
 
 }  // namespace
 
+void prefer_brief_help() {
+  prefers_brief_help() = true;
+}
+
 void format_help(CLI::App& command) {
   command.formatter(std::make_shared<HelpFormatter>());
-  command.get_help_ptr()->description("Print this help and exit.");
+  command.get_help_ptr()->description("Print this help and exit. -h prints only the most used flags.");
   // CLI11 appends the validators' descriptions to the name of a value.
   for (CLI::Option* option : command.get_options()) {
     for (CLI::Validator* validator : validators_of(*option)) validator->description("");

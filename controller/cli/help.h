@@ -13,6 +13,9 @@ namespace ordeal::cli {
 /// Gives the command this layout. Its subcommands need calls of their own.
 void format_help(CLI::App& command);
 
+/// From now on, a help that does not fit on a screen has only the most used flags, as for `-h`.
+void prefer_brief_help();
+
 /// The words after `ordeal`, as in "claims run". Empty for the program itself.
 [[nodiscard]] std::string command_path(const CLI::App& command);
 
@@ -44,6 +47,9 @@ struct HelpExample {
 
 /// The headings for a long list of flags. A command need not have every flag of a group.
 [[nodiscard]] std::vector<HelpGroup> flag_groups(std::string_view command);
+
+/// The flags for `-h`. Empty: the first of the command's own.
+[[nodiscard]] std::vector<std::string_view> common_flags(std::string_view command);
 
 /// The command shares this flag with another one and parses it, but never does what the flag's text says.
 [[nodiscard]] bool is_unusable_flag(std::string_view command, std::string_view flag);

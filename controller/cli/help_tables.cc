@@ -115,7 +115,7 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
   const HelpGroup output = {
       "Output",
       {"--store", "--no-store", "--hashes", "--verbose", "--log-stderr", "--log-net-send", "--log-net-recv",
-       "--metrics", "--metrics-wait", "--json", "--junit"}};
+       "--metrics", "--metrics-wait", "--json", "--junit", "--junit-names", "--summary"}};
   if (command == "run" || command == "sim") {
     return {
         {"Seeds",
@@ -124,7 +124,8 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
         {"System", {"--protocol", "--plant", "--system", "--set", "--nodes"}},
         {"Load", {"--workload", "--fencing", "--concurrency", "--rate", "--open-loop", "--time-limit"}},
         {"Faults and checks",
-         {"--nemesis", "--model", "--stop-at-violation", "--recovery", "--check-seconds"}},
+         {"--nemesis", "--only", "--skip", "--inspect", "--model", "--stop-at-violation", "--recovery",
+          "--check-seconds"}},
         output,
         {"Docker and other environments", {"--env", "--attach", "--selector", "--record-replies", "--yes"}}};
   }
@@ -139,6 +140,18 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
               "--max-median-latency", "--max-latency"}},
             output};
   }
+  return {};
+}
+
+std::vector<std::string_view> common_flags(std::string_view command) {
+  if (command == "run")
+    return {"--system", "--plan",    "--protocol", "--env",     "--time-limit", "--nemesis", "--only",
+            "--skip",   "--inspect", "--recovery", "--summary", "--seed",       "--dry-run", "--verbose"};
+  if (command == "sim")
+    return {"--plan",     "--protocol", "--plant",      "--seed",    "--seeds", "--shrink", "--bin",
+            "--workload", "--nodes",    "--time-limit", "--nemesis", "--jobs",  "--verbose"};
+  if (command == "search")
+    return {"--system", "--set", "--for", "--jobs", "--env", "--workload", "--store", "--summary", "--json"};
   return {};
 }
 

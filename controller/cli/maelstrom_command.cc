@@ -69,7 +69,7 @@ class Printer final : public campaign::Observer {
   /// Of the run loop's own notes, only those about faults mean something here.
   void note(campaign::NoteKind kind, const std::string& text) override {
     if (text.ends_with(env::pipes::kEndsEarly)) told_of_wait_ = true;
-    if (kind != campaign::NoteKind::kRun) return print_line(text);
+    if (kind != campaign::NoteKind::kRun && kind != campaign::NoteKind::kStep) return print_line(text);
     if (text.starts_with(env::pipes::kLogPrefix))
       return print_line(text.substr(env::pipes::kLogPrefix.size()));
     for (const auto& [prefix, words] : kShown) {

@@ -1,6 +1,7 @@
 #include "controller/cli/progress_line.h"
 
 #include "common/byte_text.h"
+#include "controller/timeline/wording.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -18,6 +19,10 @@ constexpr Duration kTerminalPeriod = milliseconds(250);
 
 /// "load 12s of 60s", "healing 7s, gives up at 45s".
 std::string phase_text(const RunProgress& progress, Duration time_limit) {
+  // Rounds usually end long before the time limit.
+  if (progress.left && progress.elapsed + *progress.left < time_limit - seconds(1))
+    return fmt::format("load {:.0f}s, about {} left", progress.elapsed.seconds(),
+                       report::time_left_words(*progress.left));
   if (progress.phase == RunPhase::kLoad)
     return fmt::format("load {:.0f}s of {:.0f}s", progress.elapsed.seconds(), time_limit.seconds());
   std::string text = fmt::format("{} {:.0f}s", to_text(progress.phase), progress.in_phase.seconds());

@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/results/output_file.h"
+#include "controller/results/summary.h"
 #include "os/clocks.h"
 #include "os/fd.h"
 
@@ -42,8 +43,16 @@ class OutputAside {
   os::Fd output_;
 };
 
-int run_and_write_junit(std::string_view command, const std::string& junit, const std::function<int()>& run) {
-  if (const Status begun = junit.empty() ? Status() : report::begin_junit(command, junit); !begun.ok()) {
+Status begin_result_files(std::string_view command, const ResultOptions& options) {
+  if (Status begun = options.junit.empty() ? Status() : report::begin_junit(command, options.junit);
+      !begun.ok())
+    return begun;
+  return options.summary.empty() ? Status() : report::begin_summary(command, options.summary);
+}
+
+int run_and_write_files(std::string_view command, const ResultOptions& options,
+                        const std::function<int()>& run) {
+  if (const Status begun = begin_result_files(command, options); !begun.ok()) {
     print_error(command, begun.error().message);
     return kExitArguments;
   }
@@ -53,12 +62,19 @@ int run_and_write_junit(std::string_view command, const std::string& junit, cons
   } catch (const std::exception& error) {
     print_error("", fmt::format("internal error: {}", error.what()));
   }
-  if (junit.empty()) return code;
-  const Status written = report::write_output_file(
-      junit, results_junit(result_record().command_or(command), code, result_record()));
-  if (written.ok()) return code;
-  print_error(command, written.error().message);
-  return worst_exit(code, kExitInternal);
+  const auto write = [&](const std::string& file, const std::string& text) {
+    std::fflush(stdout);  // The file may be standard output.
+    if (const Status written = report::write_output_file(file, text); !written.ok()) {
+      print_error(command, written.error().message);
+      code = worst_exit(code, kExitInternal);
+    }
+  };
+  const ResultRecord& record = result_record();
+  if (!options.summary.empty())
+    write(options.summary, results_markdown(record.command_or(command), code, record));
+  if (!options.junit.empty())
+    write(options.junit, results_junit(record.command_or(command), code, record, options.junit_names));
+  return code;
 }
 
 }  // namespace
@@ -95,7 +111,7 @@ int run_with_results(std::string_view command, const ResultOptions& options,
   result_record() = {.last = os::monotonic_now()};
   std::optional<OutputAside> aside;
   if (options.json) aside.emplace();
-  const int code = run_and_write_junit(command, options.junit, run);
+  const int code = run_and_write_files(command, options, run);
   aside.reset();
   if (options.json)
     std::fputs(results_json(result_record().command_or(command), code, result_record()).c_str(), stdout);

@@ -32,6 +32,8 @@ void print_error(std::string_view command, std::string_view message);
 struct ResultOptions {
   bool json = false;
   std::string junit;  ///< file; empty: none
+  bool junit_names = false;
+  std::string summary = {};  ///< file; empty: none
 };
 
 /// Runs the command, writes what the options ask for, and returns the exit code. With `json`, everything else

@@ -15,5 +15,7 @@ namespace ordeal::cli {
                                       std::optional<std::size_t> columns);
 /// For standard output.
 [[nodiscard]] std::string rounds_text(const campaign::RunResult& result);
+/// The commands that play the worst failed rounds alone. The report has those of all.
+[[nodiscard]] std::string replay_text(const campaign::RunResult& result);
 
 }  // namespace ordeal::cli

@@ -8,6 +8,7 @@
 #include "controller/cli/commands.h"
 #include "controller/cli/confirmation.h"
 #include "controller/cli/kubernetes.h"
+#include "controller/cli/next_step.h"
 #include "controller/cli/numbers.h"
 #include "controller/cli/parallel_options.h"
 #include "controller/cli/results.h"
@@ -47,6 +48,7 @@ struct RunCommandOptions {
   bool yes = false;         ///< use the user's nodes or machines without asking
   bool records_replies = false;
   bool no_control = false;
+  bool inspect = false;
   env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;
@@ -157,33 +159,6 @@ int failed(const Error& error) {
   return exit_with("run", error, Stage::kRun);
 }
 
-std::string step_after_run(const campaign::CampaignOptions& run, const report::VerdictRecord& record,
-                           Duration checking) {
-  switch (record.verdict) {
-    case report::RunVerdict::kInvalid:
-      return "open the report in a browser. To report the bug, run `ordeal shrink` and `ordeal export` on "
-             "the run's folder";
-    case report::RunVerdict::kVacuous:
-      return "this run proves nothing. Remove the causes that are marked vacuous above, and run it again";
-    case report::RunVerdict::kUnknown:
-      return checking.seconds() < run.check_seconds
-                 ? "see above why a check has no verdict"
-                 : "see above why a check has no verdict. If it ran out of time, raise --check-seconds";
-    case report::RunVerdict::kValid:
-      break;
-  }
-  // Two statements without a transaction show only in such writes, so this is often the bug itself.
-  if (std::ranges::count(record.unchecked, "half-done", &Unchecked::code) > 0)
-    return "some writes were not acknowledged, and ended half done. If a write must be all or nothing, add "
-           "`atomic: true` to `commands`, and run it again";
-  if (system_kind(run.plan).can_be_simulated && run.plan.plants.empty())
-    return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";
-  if (!run.plan.system.node_names.empty() && run.plan.system.level.empty())
-    return "one run tries one order of faults. Add --test-count 10. To check data, add a `write` command "
-           "(docs/guides/your-application.md)";
-  return "one run tries few faults. Add --test-count 10, or let `ordeal search` write the plans";
-}
-
 TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics, bool is_only_run) {
   Duration checking;
   const Result<campaign::RunResult> result = [&] {
@@ -196,8 +171,7 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
   if (!result.ok()) return {run.seed(), failed(result.error()), "", "", ""};
   TableRow row = record_run(*result);
   print_run_result(*result);
-  if (is_only_run && !campaign::interrupted())
-    fmt::print("{}", next_line(step_after_run(run, result->verdict, checking)));
+  if (is_only_run && !campaign::interrupted()) fmt::print("{}", step_after_run(run, *result, checking));
   if (!result->info.inspect.empty())
     print_line("shell before the violation: " + report::command_words(result->info.inspect));
   if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());
@@ -294,6 +268,29 @@ Status take_seeds(RunCommandOptions& options) {
   return {};
 }
 
+void add_round_options(CLI::App& command, RunCommandOptions& options) {
+  add_value(command, "--only", "NAME", options.plan.only,
+            "Play only the rounds of this name, such as 'kill db' or 'partition *'. May be repeated.")
+      ->allow_extra_args(false);
+  add_value(command, "--skip", "NAME", options.plan.skip,
+            "Leave out the rounds of this name, such as 'long *'. May be repeated.")
+      ->allow_extra_args(false);
+  command
+      .add_flag("--inspect", options.inspect,
+                "Keep an application's copy up after the first failed round. Ordeal prints how to open a "
+                "shell in each component, and waits for Ctrl-C.")
+      ->excludes("--test-count", "--seeds", "--shard", "--parallel");
+}
+
+Status prepare_inspection(campaign::CampaignOptions& run) {
+  if (run.system->application() == nullptr || !run.attach.empty())
+    return invalid_argument(
+        "--inspect needs the private copy of a compose file or a chart. For any other system, add "
+        "--stop-at-violation, and read the logs and saved-data in the run's folder");
+  run.plan.is_inspected = run.plan.stop_at_violation = true;
+  return {};
+}
+
 void add_run_options(CLI::App& command, RunCommandOptions& options) {
   add_plan_options(command, options.plan);
   std::vector<std::string> names;
@@ -386,6 +383,8 @@ int run_command(RunCommandOptions options) {
   run.plays_control = !options.no_control;
   run.records_replies = options.records_replies;
   if (Status status = campaign::load_system(run); !status.ok()) return refuse_run(status.error());
+  if (Status status = options.inspect ? prepare_inspection(run) : Status(); !status.ok())
+    return refuse_run(status.error());
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (Status status = report::check_store_folder(run.store); !status.ok()) return refuse_run(status.error());
@@ -398,6 +397,9 @@ int run_command(RunCommandOptions options) {
   }
   const Result<env::RemoteRuns> remote = hand_runs_over(run, options);
   if (!remote.ok()) return refuse_run(remote.error());
+  if (*remote && options.inspect)
+    return refuse_run(invalid_argument(
+        "--inspect needs the controller on this machine. Add --controller here, or remove --inspect"));
   if (*remote) {
     const Result<int> code = (*remote)();
     return code.ok() ? *code : failed(code.error());
@@ -424,6 +426,7 @@ void add_run_command(CLI::App& app, const std::vector<std::string>& argv, std::f
   const auto options = std::make_shared<RunCommandOptions>();
   options->argv = argv;
   add_run_options(command, *options);
+  add_round_options(command, *options);
   add_plan_word(command);
   command.callback([options, &command, &chosen] {
     take_plan_word(command, options->plan);

@@ -10,11 +10,14 @@
 #include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/report/digest.h"
+#include "controller/report/known_text.h"
 #include "controller/report/node_names.h"
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
 #include "controller/store/store.h"
 #include "controller/timeline/effects.h"
+#include "controller/timeline/wording.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -54,6 +57,15 @@ void print_counts(const report::VerdictRecord& verdict) {
              verdict.healed ? "verified" : "NOT verified");
 }
 
+/// Of the load's requests that succeeded.
+std::string latency_line(const HistoryTable& history) {
+  const report::LatencyFigures latency = report::digest(history).latency;
+  if (latency.count == 0) return "";
+  return fmt::format("latency: p50 {}, p95 {}, p99 {}, longest {}\n", report::length_words(latency.p50),
+                     report::length_words(latency.p95), report::length_words(latency.p99),
+                     report::length_words(latency.longest));
+}
+
 void print_details(const campaign::RunResult& result) {
   for (const Finding& finding : result.verdict.findings) fmt::print("{}", report::finding_text(finding));
   print_counts(result.verdict);
@@ -91,13 +103,22 @@ void RunPrinter::started(const report::RunInfo& info, const std::filesystem::pat
         info.machine.fdatasync_per_second ? fmt::format("{:.0f}", *info.machine.fdatasync_per_second) : "?");
   fmt::print("store: {}\n", terminal_text(directory.string(), 4096));
   std::fflush(stdout);
+  if (!is_verbose()) rounds_.emplace(plan_, directory);
 }
 
 void RunPrinter::progress(const RunProgress& progress) {
   // An external system has leaders if its client ever names one.
   saw_leader_ = saw_leader_ || progress.leader != kNoNode;
-  if (!line().is_due()) return;
   const Duration age = line().age();
+  for (const std::string& text : rounds_ ? rounds_->take(progress) : std::vector<std::string>()) {
+    line().note(text);
+    said_at_ = age;
+  }
+  // A log gets the lines of the rounds. It needs another one only to show that a silent run is alive.
+  constexpr Duration kSilenceMax = seconds(60);
+  const bool is_log = !is_verbose() && !rewrites_lines(stderr);
+  if (!line().is_due() || (is_log && age < said_at_ + kSilenceMax)) return;
+  said_at_ = age;
   const double rate =
       shown_ ? static_cast<double>(progress.invoked - invoked_) / (age - *shown_).seconds() : 0.0;
   shown_ = age;
@@ -105,19 +126,20 @@ void RunPrinter::progress(const RunProgress& progress) {
   const std::string text = report::with_node_names(
       progress_text(progress, plan_.time_limit, rate, saw_leader_ || powers_of(plan_).leader),
       plan_.system.node_names);
-  line().show(is_verbose() || rewrites_lines(stderr) ? text : fit_line(text, kOutputColumnsMax));
+  line().show(is_log ? fit_line(text, kOutputColumnsMax) : text);
 }
 
 void RunPrinter::note(campaign::NoteKind kind, const std::string& said) {
   const std::string text = report::with_node_names(said, plan_.system.node_names);
   switch (kind) {
     case campaign::NoteKind::kSetup:
+      if (line_) line_->erase();
       return print_line(text);
     case campaign::NoteKind::kRun:
-      load_ended_ = load_ended_ || text == kNoteLoadEnded;
-      // The result follows, and says so if a fault was not healed.
-      if (load_ended_ && !is_verbose() && text.starts_with(kNoteHealed)) return;
+    case campaign::NoteKind::kCommand:
       return line().note(text);
+    case campaign::NoteKind::kStep:
+      return is_verbose() ? line().note(text) : void();
     case campaign::NoteKind::kCleanup:
       return line().note("note: " + text);
   }
@@ -151,6 +173,7 @@ void print_run_result(const campaign::RunResult& result) {
   const report::VerdictRecord& verdict = result.verdict;
   const std::string violation = violation_text(verdict, result.history, result.info);
   fmt::print("{}{}", violation.empty() ? "\n" : violation, rounds_text(result));
+  fmt::print("{}", latency_line(result.history));
   if (is_verbose()) {
     print_details(result);
   } else {

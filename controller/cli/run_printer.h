@@ -5,6 +5,7 @@
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/result.h"
 #include "controller/cli/progress_line.h"
+#include "controller/cli/round_lines.h"
 #include "controller/plan/plan.h"
 #include "controller/serve/metrics_export.h"
 
@@ -48,7 +49,8 @@ class RunPrinter final : public campaign::Observer {
   std::optional<Duration> shown_;     ///< the line's age when it was last shown
   std::uint64_t invoked_ = 0;         ///< by then
   std::optional<MonotonicTime> checking_since_;
-  bool load_ended_ = false;
+  std::optional<RoundLines> rounds_;  ///< once the run has a folder
+  Duration said_at_;                  ///< the line's age when something was last printed
   bool saw_leader_ = false;
 };
 

@@ -96,7 +96,8 @@ shards::ShardRecord search_shard_record(const search::Setting& setting, shards::
                       {"system", setting.heading.system},
                       {"notes", JsonFields::value_of(setting.heading.notes)},
                       {"flags", setting.heading.flags},
-                      {"known", JsonFields::value_of(setting.scope.known)}}};
+                      {"known", JsonFields::value_of(setting.scope.known)},
+                      {"known_symptoms", JsonFields::value_of(setting.scope.known_symptoms)}}};
 }
 
 Status import_search_shards(const shards::ShardSet& set, search::Ledger& ledger) {
@@ -121,11 +122,12 @@ int merge_search_shards(const shards::ShardSet& set, const std::string& store) {
   Result<search::Folder> folder =
       path.ok() ? search::Folder::open(store / *path, std::nullopt) : path.error();
   if (!folder.ok()) return exit_with("merge", folder.error(), Stage::kNoRun);
+  search::Scope scope{{}, {}, JsonFields::member<Texts>(details, "known")};
+  scope.known_symptoms = JsonFields::member<std::vector<KnownSymptom>>(details, "known_symptoms");
   search::Ledger ledger(
       {JsonFields::member<std::string>(details, "system"), JsonFields::member<Texts>(details, "notes"),
        JsonFields::member<std::string>(details, "flags")},
-      *std::move(folder), {{}, {}, JsonFields::member<Texts>(details, "known")}, {},
-      search::Options().bytes_max, [](const std::string&) {});
+      *std::move(folder), std::move(scope), {}, search::Options().bytes_max, [](const std::string&) {});
   Status status = ledger.open();
   if (status.ok()) status = import_search_shards(set, ledger);
   return status.ok() ? report_search(ledger.outcome()) : exit_with("merge", status, Stage::kNoRun);

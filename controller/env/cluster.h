@@ -180,6 +180,9 @@ class Cluster {
   /// The words that run a command in the node's container, also once that is replaced. Empty: it has none.
   [[nodiscard]] virtual std::vector<std::string> exec_prefix(NodeId /*node*/) const { return {}; }
 
+  /// What a user types for a shell in the node's container. Empty: it has none.
+  [[nodiscard]] virtual std::vector<std::string> shell_command(NodeId /*node*/) const { return {}; }
+
   /// Of nodes that only their own runtime can end and start; null: their agents do it.
   [[nodiscard]] virtual NodeRuntime* runtime() { return nullptr; }
 

@@ -8,6 +8,7 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "controller/clients/policy.h"
+#include "controller/plan/known_symptom.h"
 #include "controller/plan/maelstrom_plan.h"
 #include "nemesis/faults/schedule.h"
 #include "workloads/kind.h"
@@ -114,6 +115,8 @@ struct SystemPlan {
   std::vector<std::string> permanent_faults = {};
   /// It generates the plan's workload itself, although a built-in one has that name. By system.yaml.
   bool replaces_workload = false;
+  /// The symptoms that do not set the exit code. By system.yaml.
+  std::vector<KnownSymptom> known = {};
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 
@@ -168,6 +171,8 @@ struct Plan {
   /// For these causes the platform may end a container: kLivenessCause, kMemoryCause.
   std::vector<std::string> expect_restarts = {};
   std::optional<ControlPlan> control = {};  ///< never set by a plan's text
+  /// The load ends with the first round that fails, and the system stays up for its user. Set by --inspect.
+  bool is_inspected = false;
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

@@ -170,6 +170,10 @@ std::string faults_part(const Plan& plan) {
     if (random.outage > Duration()) out += fmt::format("    outage: {}\n", print_duration(random.outage));
     if (random.overtime) out += "    overtime: true\n";
     if (!random.role.empty()) out += fmt::format("    role: {}\n", quoted_yaml(random.role));
+    for (auto [key, names] : {std::pair("only", random.only), std::pair("skip", random.skip)}) {
+      std::ranges::transform(names, names.begin(), quoted_yaml);
+      if (!names.empty()) out += fmt::format("    {}: {}\n", key, list(names));
+    }
   }
   if (plan.rounds_repeat != 1 && !plan.fault_events.empty())
     out += fmt::format("  repeat: {}\n", plan.rounds_repeat);

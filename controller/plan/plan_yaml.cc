@@ -158,7 +158,8 @@ void read_random(const YamlNode& node, const std::string& path, RandomFaults& ra
        range_field("duration", random.duration_min, random.duration_max),
        integer_field("overlap", random.overlap), text_field("role", random.role),
        boolean_field("dependencies", random.follows_dependencies), boolean_field("rounds", random.in_rounds),
-       duration_field("outage", random.outage), boolean_field("overtime", random.overtime)});
+       duration_field("outage", random.outage), boolean_field("overtime", random.overtime),
+       list_field("only", random.only, read_text), list_field("skip", random.skip, read_text)});
   random.in_rounds = random.in_rounds || random.outage > Duration();
 }
 

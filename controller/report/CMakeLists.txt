@@ -14,13 +14,13 @@ add_custom_command(
 
 ordeal_library(report
   HEADERS accesses.h anomaly_sections.h anomaly_words.h application_section.h assets.h digest.h encode.h event_axis.h lock_section.h node_names.h pack.h page.h reasons.h replicas.h report.h
-          report_data.h round_table.h sections.h sides.h transaction_figure.h transaction_layout.h transaction_story.h violation.h
+          known_text.h report_data.h round_table.h sections.h sides.h transaction_figure.h transaction_layout.h transaction_story.h violation.h
           violation_layout.h
           headline/deciding_write.h headline/headline.h headline/lock_tale.h headline/loss_tale.h headline/named_kind.h headline/outage_tale.h headline/register_kind.h
           headline/register_operations.h headline/register_tale.h headline/situation.h headline/subject.h
           health/disagreements.h health/health_section.h health/views.h
   SOURCES accesses.cc anomaly_sections.cc anomaly_words.cc application_section.cc commands_section.cc digest.cc encode.cc event_axis.cc lock_section.cc node_names.cc pack.cc page.cc reasons.cc replicas.cc report.cc
-          report_data.cc round_table.cc rounds_section.cc sections.cc sides.cc transaction_figure.cc transaction_layout.cc transaction_story.cc verdict_section.cc
+          known_text.cc report_data.cc round_table.cc rounds_section.cc sections.cc sides.cc transaction_figure.cc transaction_layout.cc transaction_story.cc verdict_section.cc
           violation.cc violation_layout.cc
           headline/headline.cc headline/lock_tale.cc headline/loss_tale.cc headline/named_kind.cc headline/outage_tale.cc headline/register_kind.cc
           headline/register_operations.cc headline/register_tale.cc headline/situation.cc headline/subject.cc

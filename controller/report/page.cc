@@ -38,6 +38,8 @@ std::string page_head(const Page& page) {
 <title>{} – Ordeal</title>
 )",
       policy, escape_html(page.title));
+  if (page.refresh_seconds > 0)
+    html += fmt::format(R"(<meta http-equiv="refresh" content="{}">)", page.refresh_seconds);
   for (const Asset* style : styles) html += fmt::format("<style>{}</style>", style->text);
   return html + "</head>";
 }
@@ -60,6 +62,14 @@ std::string section_html(const PageSection& section) {
 
 }  // namespace
 
+std::string verdict_banner(std::string_view verdict, std::string_view mark, std::string_view word,
+                           std::string_view says, std::string_view more) {
+  return fmt::format(
+      R"(<section class="verdict run {}" aria-labelledby="verdict-word"><p class="stamp"><span class="mark" aria-hidden="true">{}</span>)"
+      R"(<span id="verdict-word" class="word" data-testid="verdict">{}</span></p><div>{}</div>{}</section>)",
+      verdict, mark, word, says, more);
+}
+
 std::string render_page(const Page& page) {
   std::string html = fmt::format(
       R"(<!DOCTYPE html>
@@ -72,7 +82,7 @@ std::string render_page(const Page& page) {
   html += navigation(page.sections);
   for (const PageSection& section : page.sections) html += section_html(section) + '\n';
   html += fmt::format("</main>\n<footer><p>Made by Ordeal.{}</p></footer>\n",
-                      page.has_server ? "" : " This file works offline.");
+                      page.has_server || page.refresh_seconds > 0 ? "" : " This file works offline.");
   if (!page.data.empty())
     html +=
         fmt::format("<script type=\"application/json\" id=\"data\">{}</script>\n", escape_script(page.data));

@@ -37,7 +37,14 @@ struct Page {
   std::vector<const Asset*> scripts = {};
   std::string data = {};    ///< JSON for the scripts, in the element with the id "data"; empty: none
   bool has_server = false;  ///< its scripts may send requests to where it came from
+  int refresh_seconds = 0;  ///< the browser loads it again after this time. Zero: never
 };
+
+/// The box at the top of a page. `verdict` selects its colour, and `more` stands below the rest. All are
+/// HTML.
+[[nodiscard]] std::string verdict_banner(std::string_view verdict, std::string_view mark,
+                                         std::string_view word, std::string_view says,
+                                         std::string_view more = "");
 
 [[nodiscard]] std::string render_page(const Page& page);
 

@@ -41,6 +41,10 @@ SectionContent replicas_of_report(const ReportFacts& facts) {
   return replicas_section(facts.input.summary.replicas.get(), facts.input.history);
 }
 
+SectionContent faults_of_report(const ReportFacts& facts) {
+  return faults_section(facts, /*is_over=*/true);
+}
+
 /// The sections below the verdict. See make_sections for the two exceptions to this order.
 constexpr std::array kReportSections = {
     SectionRow{"commands", "Commands", commands_section},
@@ -55,7 +59,7 @@ constexpr std::array kReportSections = {
     SectionRow{"timeline", "Timeline", timeline_section},
     SectionRow{"latency", "Latency", latency_section},
     SectionRow{"health", "Health", health_section},
-    SectionRow{"faults", "Faults", faults_section},
+    SectionRow{"faults", "Faults", faults_of_report},
     SectionRow{"sides", "Sides", sides_of_report},
     SectionRow{"leaders", "Leaders", leaders_section},
     SectionRow{"checks", "Checks", checks_section},
@@ -81,15 +85,19 @@ std::vector<PageSection> make_sections(const ReportFacts& facts) {
   return sections;
 }
 
-std::string assemble(const ReportFacts& facts, std::string data) {
+Page page_of_verdict(const ReportFacts& facts) {
   const std::string& name = facts.input.info.name;
-  Page page{.title = fmt::format("{}: {}", to_text(facts.verdict.verdict), name),
-            .heading = name,
-            .summary = verdict_section(facts),
-            .sections = make_sections(facts),
-            .scripts = {&assets::page_js, &assets::data_js, &assets::plot_js, &assets::operations_js,
-                        &assets::timeline_js, &assets::latency_js, &assets::violation_js},
-            .data = std::move(data)};
+  return {.title = fmt::format("{}: {}", to_text(facts.verdict.verdict), name),
+          .heading = name,
+          .summary = verdict_section(facts),
+          .sections = make_sections(facts)};
+}
+
+/// `rounds` has the nodes' own names already.
+std::string assemble(const ReportFacts& facts, Page page, SectionContent rounds, std::string data) {
+  page.scripts = {&assets::page_js,     &assets::data_js,    &assets::plot_js,     &assets::operations_js,
+                  &assets::timeline_js, &assets::latency_js, &assets::violation_js};
+  page.data = std::move(data);
   const std::vector<std::string>& names = facts.input.info.node_names;
   page.summary = with_node_names(page.summary, names);
   for (PageSection& section : page.sections) {
@@ -97,7 +105,7 @@ std::string assemble(const ReportFacts& facts, std::string data) {
     if (section.id != "plan") section.content.body = with_node_names(section.content.body, names);
   }
   // After the renaming, which must not change what a node logged.
-  if (SectionContent rounds = rounds_section(facts); !rounds.heading.empty())
+  if (!rounds.heading.empty())
     page.sections.insert(page.sections.begin(), {"rounds", "Rounds", std::move(rounds)});
   return render_page(page);
 }
@@ -134,7 +142,8 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
 VerdictRecord make_verdict(const ReportInput& input) {
   VerdictRecord record;
   record.verdict = verdict::judge(input.findings, input.summary.vacuous);
-  record.exit_code = exit_code(record.verdict);
+  record.without_known = input.without_known;
+  record.exit_code = exit_code(input.without_known.value_or(record.verdict));
   record.vacuous = input.summary.vacuous;
   record.operations = count_outcomes(input.history);
   record.faults = count_faults(faults_of(input.history));
@@ -153,7 +162,9 @@ VerdictRecord make_verdict(const ReportInput& input) {
   return record;
 }
 
-Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits) {
+/// `make` gets the facts, and the data for the scripts.
+template <class Make>
+static Result<std::string> render_with(const ReportInput& input, const ReportLimits& limits, Make make) {
   if (const Status status = input.history.check_well_formed(); !status.ok()) {
     return invalid_argument("cannot make a report of this history: " + status.error().message);
   }
@@ -177,7 +188,29 @@ Result<std::string> render_report(const ReportInput& input, const ReportLimits& 
     // Some operations are longer than others, so this aims a little lower.
     shown_max = std::min(shown.size() - 1, shown.size() * (limits.bytes_max / 10 * 9) / data.size());
   }
-  return assemble({input, verdict, summary, faults, shown.size()}, std::move(data));
+  return make(ReportFacts{input, verdict, summary, faults, shown.size()}, std::move(data));
+}
+
+Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits) {
+  return render_with(input, limits, [](const ReportFacts& facts, std::string data) {
+    return assemble(facts, page_of_verdict(facts), rounds_section(facts), std::move(data));
+  });
+}
+
+Result<std::string> render_report_so_far(const ReportInput& input, const std::string& top) {
+  constexpr int kRefreshSeconds = 3;
+  // The browser gets all of it again at each refresh.
+  constexpr ReportLimits kLimits{.operations_max = 50'000};
+  return render_with(input, kLimits, [&](const ReportFacts& facts, std::string data) {
+    Page page{.title = "running: " + input.info.name,
+              .heading = input.info.name,
+              .summary = top,
+              .sections = {{"latency", "Latency", latency_section(facts)},
+                           {"timeline", "Timeline", timeline_section(facts)},
+                           {"faults", "Faults", faults_section(facts, /*is_over=*/false)}},
+              .refresh_seconds = kRefreshSeconds};
+    return assemble(facts, std::move(page), rounds_so_far_section(facts), std::move(data));
+  });
 }
 
 }  // namespace ordeal::report

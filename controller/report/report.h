@@ -30,6 +30,7 @@ struct ReportInput : verdict::Evidence {
   std::vector<RoundResult> rounds = {};
   /// By the number of a round: what each node logged around its fault.
   std::map<std::uint32_t, std::vector<LogQuote>> round_logs = {};
+  std::optional<RunVerdict> without_known = {};  ///< as in VerdictRecord
 };
 
 /// What a page holds of single operations, so that a browser opens it at once; figures, lines and tables
@@ -41,6 +42,10 @@ struct ReportLimits {
 
 /// kInvalidArgument when the history is not well-formed, with the rule it breaks, or begins before 0.
 [[nodiscard]] Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits = {});
+
+/// The report so far of a run that goes on: its rounds and charts, without a verdict. The page reloads
+/// itself. `top` is HTML that stands in place of the verdict. Errors as of render_report.
+[[nodiscard]] Result<std::string> render_report_so_far(const ReportInput& input, const std::string& top);
 
 /// The verdict of the same input, for verdict.json and the exit code.
 [[nodiscard]] VerdictRecord make_verdict(const ReportInput& input);

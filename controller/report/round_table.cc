@@ -1,7 +1,8 @@
 #include "controller/report/round_table.h"
 
 #include "common/user_text.h"
-#include "controller/report/headline/named_kind.h"
+#include "controller/report/encode.h"
+#include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -9,6 +10,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 #include <tuple>
 
 namespace ordeal::report {
@@ -31,8 +33,7 @@ std::string data_cell(const RoundResult& round) {
   std::vector<std::string> parts;
   for (const RoundAnomaly& anomaly : round.anomalies) {
     if (!anomaly.of_data) continue;
-    const std::string_view kind = named_kind(anomaly.code).kind;
-    parts.push_back(fmt::format("{}: {}{}", kind.empty() ? terminal_text(anomaly.code) : std::string(kind),
+    parts.push_back(fmt::format("{}: {}{}", terminal_text(symptom_of(anomaly.code)),
                                 anomaly.exact ? "" : "at least ", count_words(anomaly.count)));
     if (anomaly.first_round != anomaly.last_round)
       parts.back() += fmt::format(" (from any of rounds {}-{})", anomaly.first_round, anomaly.last_round);
@@ -51,7 +52,58 @@ std::string exits_cell(const RoundResult& round) {
   return words.empty() ? "-" : words;
 }
 
+/// The words of `ordeal run` as typed, without the flags that choose rounds, seeds or files for results.
+std::vector<std::string> words_for_one_round(const std::vector<std::string>& typed) {
+  static const std::set<std::string_view> with_value = {"--only",  "--skip",  "--seeds",   "--test-count",
+                                                        "--shard", "--junit", "--summary", "--parallel"};
+  static const std::set<std::string_view> without_value = {"--json", "--junit-names", "--inspect"};
+  std::vector<std::string> words = {"ordeal"};
+  for (std::size_t i = 1; i < typed.size(); ++i) {
+    const std::string_view flag = std::string_view(typed[i]).substr(0, typed[i].find('='));
+    if (with_value.contains(flag) && flag == typed[i]) ++i;
+    if (!with_value.contains(flag) && !without_value.contains(flag)) words.push_back(typed[i]);
+  }
+  return words;
+}
+
 }  // namespace
+
+bool has_only_known(const RoundResult& round) {
+  // One that may come from several rounds is told where those are.
+  const auto is_new = [](const RoundAnomaly& each) {
+    return each.known.empty() && each.first_round == each.last_round;
+  };
+  return round.outcome == RoundOutcome::kFailed && !round.anomalies.empty() &&
+         std::ranges::none_of(round.anomalies, is_new);
+}
+
+std::vector<RoundResult> first_failures(const std::vector<RoundResult>& rounds) {
+  std::vector<RoundResult> failed = worst_first(rounds);
+  std::set<std::string> names;
+  std::erase_if(failed, [&](const RoundResult& round) {
+    return round.outcome != RoundOutcome::kFailed || has_only_known(round) ||
+           !names.insert(round.name).second;
+  });
+  return failed;
+}
+
+std::string replay_command(const RunInfo& info, const RoundResult& round) {
+  const auto is_run = [](const std::vector<std::string>& words) {
+    return words.size() > 1 && words[1] == "run";
+  };
+  const std::vector<std::string>& typed = is_run(info.command) ? info.command : info.repeat;
+  if (round.name.empty() || !is_run(typed)) return "";
+  std::vector<std::string> words = words_for_one_round(typed);
+  words.insert(words.end(), {"--only", round.name});
+  return command_words(words);
+}
+
+std::string unsettled_words(const RoundResult& round) {
+  std::uint64_t writes = 0;
+  for (const RoundAnomaly& anomaly : round.anomalies)
+    writes += anomaly.last_round == round.number ? anomaly.count : 0;
+  return writes == 0 ? "" : plural(writes, "write") + " not settled";
+}
 
 std::optional<double> share_of_round(const RoundResult& round) {
   if (round.served_share || round.requests == 0) return round.served_share;
@@ -65,7 +117,7 @@ RoundCells round_cells(const RoundResult& round) {
           recovery_cell(round),
           data_cell(round),
           exits_cell(round),
-          std::string(round_outcome_name(round.outcome))};
+          has_only_known(round) ? "known" : std::string(round_outcome_name(round.outcome))};
 }
 
 std::string round_cell(const RoundResult& round, std::string_view column) {
@@ -77,7 +129,8 @@ std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds) {
     std::uint64_t own = 0;
     for (const RoundAnomaly& anomaly : round.anomalies)
       own += anomaly.first_round == anomaly.last_round ? anomaly.count : 0;
-    return std::tuple(round.outcome, round.never_recovered, own, round.anomalies.size(), round.exits.size(),
+    return std::tuple(round.outcome, !has_only_known(round), round.never_recovered, own,
+                      round.anomalies.size(), round.exits.size(),
                       (round.recovered_in.value_or(Duration()).ms() + 50) / 100);
   });
   return rounds;
@@ -88,6 +141,9 @@ std::string round_counts_words(const std::vector<RoundResult>& rounds) {
   for (const auto outcome : {RoundOutcome::kFailed, RoundOutcome::kInconclusive, RoundOutcome::kPassed}) {
     if (const auto count = std::ranges::count(rounds, outcome, &RoundResult::outcome); count > 0)
       parts.push_back(fmt::format("{} {}", count, round_outcome_name(outcome)));
+    if (const auto known = std::ranges::count_if(rounds, has_only_known);
+        known > 0 && outcome == RoundOutcome::kFailed)
+      parts.back() += fmt::format(" ({} known)", known);
   }
   return fmt::format("{}: {}", plural(rounds.size(), "round"), fmt::join(parts, ", "));
 }

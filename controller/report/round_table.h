@@ -19,10 +19,19 @@ using RoundCells = std::array<std::string, kRoundColumns.size()>;
 [[nodiscard]] RoundCells round_cells(const RoundResult& round);
 /// Requires: `column` is one of kRoundColumns.
 [[nodiscard]] std::string round_cell(const RoundResult& round, std::string_view column);
-/// By outcome, then by harm, then by the time to recover.
+/// By outcome, then by harm, then by the time to recover. A new symptom is worse than a known one.
 [[nodiscard]] std::vector<RoundResult> worst_first(std::vector<RoundResult> rounds);
 /// "12 rounds: 1 failed, 11 passed".
 [[nodiscard]] std::string round_counts_words(const std::vector<RoundResult>& rounds);
+
+/// Whether the round has failed, and `known` accepts each of its symptoms.
+[[nodiscard]] bool has_only_known(const RoundResult& round);
+/// Of the failed rounds with a symptom that is not known, the worst of each name. The worst comes first.
+[[nodiscard]] std::vector<RoundResult> first_failures(const std::vector<RoundResult>& rounds);
+/// The shell command that plays only the rounds of this name. Empty: the run has no such command.
+[[nodiscard]] std::string replay_command(const RunInfo& info, const RoundResult& round);
+/// For a run that goes on: "3 writes not settled". Empty if none is.
+[[nodiscard]] std::string unsettled_words(const RoundResult& round);
 
 /// From 0 to 1, as the column `served` shows it. An earlier release stored only the counts of requests.
 [[nodiscard]] std::optional<double> share_of_round(const RoundResult& round);

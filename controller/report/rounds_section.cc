@@ -1,5 +1,7 @@
 // The table of rounds in a report, and the logs that its rows link to.
 
+#include "common/user_text.h"
+#include "controller/report/known_text.h"
 #include "controller/report/node_names.h"
 #include "controller/report/round_table.h"
 #include "controller/report/sections.h"
@@ -44,16 +46,54 @@ std::vector<std::string> round_row(const RoundResult& round, std::string_view lo
   constexpr std::array kTags = {"valid", "unknown", "invalid"};  // By RoundOutcome.
   std::vector<std::string> cells;
   for (const std::string& cell : round_cells(round)) cells.push_back(escape_html(cell));
-  cells.back() =
-      fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
-                  kTags.at(static_cast<std::size_t>(round.outcome)), cells.back(), escape_html(round.why));
+  const bool is_accepted = has_only_known(round);
+  cells.back() = fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
+                             is_accepted ? "unknown" : kTags.at(static_cast<std::size_t>(round.outcome)),
+                             cells.back(), escape_html(is_accepted ? known_reasons(round) : round.why));
   cells.push_back(
       fmt::format(R"(<a href="#timeline" data-from="{0:.3f}" data-to="{1:.3f}">at {0:.1f} s</a> {2})",
                   round.began.seconds(), round.ended.seconds(), logs_link));
   return cells;
 }
 
+std::string failed_rounds_html(const ReportFacts& facts) {
+  std::string html;
+  for (const RoundResult& round : first_failures(facts.verdict.rounds)) {
+    const std::string command = replay_command(facts.input.info, round);
+    if (command.empty()) continue;
+    html += fmt::format(
+        R"(<p class="repeat"><span>Play round {} alone</span><code data-testid="only">{}</code></p>)",
+        round.number, escape_html(command));
+    for (const std::string& entry :
+         facts.input.info.system_folder.empty() ? std::vector<std::string>() : known_entries(round))
+      html += fmt::format(
+          R"(<p class="repeat"><span>or accept it under <code>known</code></span><code>{}</code></p>)",
+          escape_html(entry));
+  }
+  return html.empty() ? ""
+                      : "<details><summary>Repeat or accept a failed round</summary>" + html + "</details>";
+}
+
 }  // namespace
+
+SectionContent rounds_so_far_section(const ReportFacts& facts) {
+  const std::vector<RoundResult>& rounds = facts.verdict.rounds;
+  std::vector<std::vector<std::string>> rows;
+  for (auto round = rounds.rbegin(); round != rounds.rend(); ++round) {
+    const bool is_open = round == rounds.rbegin() && !round->recovered_in;
+    const std::string unsettled = unsettled_words(*round);
+    rows.push_back({std::to_string(round->number), escape_html(round_cell(*round, "fault")),
+                    escape_html(round_cell(*round, "served")),
+                    is_open ? "not yet" : escape_html(round_cell(*round, "recovered in")),
+                    escape_html(unsettled), escape_html(round_cell(*round, "exits"))});
+  }
+  if (rows.empty()) return {};
+  return {plural(rounds.size(), "round") + " so far",
+          R"(<div class="tall">)" +
+              cards_table("The latest comes first. The data is checked after the last round.",
+                          {"round", "fault", "served", "recovered in", "data", "exits"}, rows, "round") +
+              "</div>"};
+}
 
 SectionContent rounds_section(const ReportFacts& facts) {
   if (facts.verdict.rounds.empty()) return {};
@@ -74,7 +114,7 @@ SectionContent rounds_section(const ReportFacts& facts) {
       "heal.",
       heads, rows, "round");
   return {round_counts_words(facts.verdict.rounds),
-          fmt::format(R"(<div class="tall">{}</div>{}{})", table, logs, whole)};
+          fmt::format(R"(<div class="tall">{}</div>{}{}{})", table, failed_rounds_html(facts), logs, whole)};
 }
 
 }  // namespace ordeal::report

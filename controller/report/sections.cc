@@ -209,7 +209,7 @@ SectionContent leaders_section(const ReportFacts& facts) {
               "</details>"};
 }
 
-SectionContent faults_section(const ReportFacts& facts) {
+SectionContent faults_section(const ReportFacts& facts, bool is_over) {
   if (facts.faults.empty()) return {"Faults", "<p>No fault was injected.</p>"};
   const std::vector<Finding>& findings = facts.input.findings;
   const auto measured = std::ranges::find(findings, "availability", &Finding::checker);
@@ -224,7 +224,7 @@ SectionContent faults_section(const ReportFacts& facts) {
                     fault.ended ? bounds_html(*fault.ended) : not_seen(fault.heal_error),
                     unserved_html(fault, outages)});
   }
-  const std::string heal = facts.input.info.environment.empty() ? ""
+  const std::string heal = facts.input.info.environment.empty() || !is_over ? ""
                            : facts.input.summary.healed
                                ? "<p>After the load, all faults were healed. A probe of every node and "
                                  "link verified this.</p>"

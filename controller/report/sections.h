@@ -24,6 +24,8 @@ struct ReportFacts {
 [[nodiscard]] std::string verdict_section(const ReportFacts& facts);
 /// Empty without rounds. The nodes have their own names in it already.
 [[nodiscard]] SectionContent rounds_section(const ReportFacts& facts);
+/// The same for a run that goes on, in order of time.
+[[nodiscard]] SectionContent rounds_so_far_section(const ReportFacts& facts);
 /// The rows of wrong writes beside those of a right one, or the output of `test`. Empty without either.
 [[nodiscard]] SectionContent commands_section(const ReportFacts& facts);
 /// The counts, the seed, and how to repeat the run.
@@ -36,7 +38,7 @@ struct ReportFacts {
 /// Empty when the history has no times.
 [[nodiscard]] SectionContent latency_section(const ReportFacts& facts);
 [[nodiscard]] SectionContent leaders_section(const ReportFacts& facts);
-[[nodiscard]] SectionContent faults_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent faults_section(const ReportFacts& facts, bool is_over);
 [[nodiscard]] SectionContent checks_section(const ReportFacts& facts);
 [[nodiscard]] SectionContent machine_section(const ReportFacts& facts);
 [[nodiscard]] SectionContent plan_section(const ReportFacts& facts);

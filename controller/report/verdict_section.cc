@@ -3,6 +3,7 @@
 #include "controller/report/encode.h"
 #include "controller/report/headline/situation.h"
 #include "controller/report/health/health_section.h"
+#include "controller/report/known_text.h"
 #include "controller/report/sections.h"
 #include "controller/timeline/wording.h"
 
@@ -246,6 +247,12 @@ std::string plants(const ReportFacts& facts) {
   return html;
 }
 
+std::string known_notice(const ReportFacts& facts) {
+  const std::string words = known_words(facts.verdict);
+  return words.empty() ? ""
+                       : fmt::format(R"(<p class="notice" data-testid="known">{}</p>)", escape_html(words));
+}
+
 std::string time_note(const ReportFacts& facts) {
   if (facts.input.time_note.empty()) return "";
   return fmt::format(R"(<p class="notice" data-testid="time-note">{}</p>)",
@@ -278,13 +285,11 @@ std::string limits(const ReportFacts& facts) {
 std::string verdict_section(const ReportFacts& facts) {
   const Words words = words_of(facts);
   const bool is_invalid = facts.verdict.verdict == RunVerdict::kInvalid;
-  return fmt::format(
-      R"(<section class="verdict run {0}" aria-labelledby="verdict-word"><p class="stamp"><span class="mark" aria-hidden="true">{1}</span>)"
-      R"(<span id="verdict-word" class="word" data-testid="verdict">{2}</span></p>)"
-      R"(<div>{3}{4}{5}</div>{6}{7}</section>)",
-      to_text(facts.verdict.verdict), words.mark, words.name, says(facts, words.says), deciding_why(facts),
-      vacuous_reasons(facts) + (is_invalid ? "" : unchecked_list(facts)),
-      plants(facts) + time_note(facts) + gray_notice(facts), system_html(facts));
+  return verdict_banner(
+      to_text(facts.verdict.verdict), words.mark, words.name,
+      says(facts, words.says) + deciding_why(facts) + vacuous_reasons(facts) +
+          (is_invalid ? "" : unchecked_list(facts)),
+      known_notice(facts) + plants(facts) + time_note(facts) + gray_notice(facts) + system_html(facts));
 }
 
 SectionContent summary_section(const ReportFacts& facts) {

@@ -5,6 +5,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/report/encode.h"
+#include "controller/report/known_text.h"
 #include "controller/report/round_table.h"
 #include "controller/results/output_file.h"
 #include "controller/results/verdict_text.h"
@@ -16,6 +17,7 @@
 
 #include <fstream>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace ordeal::report {
@@ -49,21 +51,26 @@ struct JunitCases {
   }
 
   /// They take no time, because the run's case has all of it.
-  void add_rounds(std::string_view command, const std::string& name, const CommandResult& run) {
+  void add_rounds(std::string_view command, const std::string& name, const CommandResult& run, bool by_name) {
     // By RoundOutcome.
     const std::array elements = {"", run.exit_code == kExitUnknown ? "error" : "skipped", "failure"};
-    for (const RoundResult& round : run.rounds) {
+    std::set<std::string> names;
+    for (const RoundResult& round : by_name ? worst_first(run.rounds) : run.rounds) {
+      // How often a name comes may depend on the seed, so its worst round stands for all.
+      if (by_name && !names.insert(round.name).second) continue;
       const RoundCells cells = round_cells(round);
+      const bool is_known = has_only_known(round);
       CommandResult result{
-          .name = fmt::format("{}: round {}, {}", name, round.number, terminal_text(round.fault)),
+          .name = by_name ? fmt::format("{}: {}", name, terminal_text(round.name))
+                          : fmt::format("{}: round {}, {}", name, round.number, terminal_text(round.fault)),
           .verdict = cells.back(),
-          .summary = round.why,
+          .summary = is_known ? "known: " + known_reasons(round) : round.why,
           .seed = run.seed,
           .report = run.report};
       for (std::size_t i = 0; i < cells.size(); ++i)
         result.text += fmt::format("{}: {}\n", kRoundColumns.at(i), cells.at(i));
       add(fmt::format("{}.rounds", command), result.name, {result, Duration()},
-          elements.at(static_cast<std::size_t>(round.outcome)));
+          is_known ? "skipped" : elements.at(static_cast<std::size_t>(round.outcome)));
     }
   }
 };
@@ -95,7 +102,7 @@ std::string results_json(std::string_view command, int exit_code, const ResultRe
          "\n";
 }
 
-std::string results_junit(std::string_view command, int exit_code, ResultRecord record) {
+std::string results_junit(std::string_view command, int exit_code, ResultRecord record, bool names_rounds) {
   int worst = kExitValid;
   for (const TimedResult& timed : record.results) worst = worst_exit(worst, timed.result.exit_code);
   // The file must never look better than the exit code.
@@ -115,7 +122,7 @@ std::string results_junit(std::string_view command, int exit_code, ResultRecord 
     const int code = timed.result.exit_code;
     // An inconclusive result is an error and not a skipped test, which CI systems would show as green.
     cases.add(command, name, timed, code == kExitValid ? "" : code == kExitInvalid ? "failure" : "error");
-    cases.add_rounds(command, name, timed.result);
+    cases.add_rounds(command, name, timed.result, names_rounds);
     length += timed.length;
   }
   const std::string counts =
@@ -157,6 +164,14 @@ CommandResult result_of(const RunInfo& info, const VerdictRecord& verdict,
   result.text += unchecked_text(verdict.unchecked);
   result.seed = info.seed;
   result.rounds = verdict.rounds;
+  if (verdict.without_known) result.remarks.push_back(known_words(verdict));
+  for (const std::string& line : known_lines(verdict.rounds)) result.remarks.push_back("Known: " + line);
+  for (const std::string& reason : texts_of(verdict.vacuous)) result.remarks.push_back("Vacuous: " + reason);
+  for (const Unchecked& entry : verdict.unchecked) result.remarks.push_back("Not checked: " + entry.text);
+  for (const RoundResult& round : first_failures(verdict.rounds)) {
+    if (std::string command = replay_command(info, round); !command.empty())
+      result.commands.push_back(std::move(command));
+  }
   if (!directory.empty()) result.report = directory / file_names::kReport;
   if (Result<Value> details = parse_json(print_verdict(verdict)); details.ok())
     result.details = *std::move(details);

@@ -26,6 +26,9 @@ struct CommandResult {
   std::string report = {};  ///< path
   Value details = {};
   std::vector<RoundResult> rounds = {};  ///< for JUnit. `details` has them too
+  // For --summary.
+  std::vector<std::string> remarks = {};   ///< sentences that qualify the verdict
+  std::vector<std::string> commands = {};  ///< that play a failed round alone
 };
 
 /// `directory` is the run's, or empty if it was not stored.
@@ -51,7 +54,9 @@ struct ResultRecord {
 };
 
 [[nodiscard]] std::string results_json(std::string_view command, int exit_code, const ResultRecord& record);
-[[nodiscard]] std::string results_junit(std::string_view command, int exit_code, ResultRecord record);
+/// With `names_rounds`, a round's case is called by the round's name, which is the same in the next run.
+[[nodiscard]] std::string results_junit(std::string_view command, int exit_code, ResultRecord record,
+                                        bool names_rounds = false);
 /// Writes a result that stands if the command is killed. An older file would pass for the new result.
 [[nodiscard]] Status begin_junit(std::string_view command, const std::filesystem::path& file);
 

@@ -340,7 +340,7 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   ++counts_.verified;
   fault.verified = true;
   fault.value.contains("restart") ? void(++counts_.restarts)
-                                  : output.notes.push_back(kNoteInjected + fault.text);
+                                  : output.steps.push_back(kNoteInjected + fault.text);
   for (const NodeId node : nodes_flipped(fault.spec)) {
     flipped_.push_back(node);
     unread_.insert(node);
@@ -372,7 +372,7 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   }
   if (result.outcome == EnvironmentOutcome::kVerified) {
     if (fault.verified) ++counts_.healed;
-    if (!fault.value.contains("restart")) output.notes.push_back(kNoteHealed + fault.text);
+    if (!fault.value.contains("restart")) output.steps.push_back(kNoteHealed + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.
     const auto has_crashed = [this](NodeId node) { return crashed_.contains(node); };
     if (fault.due.then && std::ranges::none_of(nodes_down(fault.spec), has_crashed))

@@ -309,10 +309,19 @@ class MarkCounts final : public CommandWatch {
     const std::int64_t pending =
         footprints_.count_pending(at(wait_->began) + (goes_on_losing ? kHoldAfter : Duration()));
     // Two counts with writes between them show whether marks leave a place.
+    if (pending == 0 && wait_->counts >= 2 && plan_.is_inspected && keeps_round_open(now)) return;
     if (pending == 0 && wait_->counts >= 2) return settle(wait_->counts > 2, now, output);
     // A worker that is busy with writes of unknown outcome makes progress too.
     if (!has_stalled(pending - footprints_.count_right(), now) || pending == 0) return;
     record_stall(pending, now, output);
+  }
+
+  /// Usually only the final count decides about wrong writes. A user who wants to look at the system needs to
+  /// know before the next fault.
+  bool keeps_round_open(MonotonicTime now) {
+    if (std::ranges::none_of(footprints_.wrong(), &Footprints::WrongWrite::is_violation)) return false;
+    if (now > wait_->began + plan_.expect_recovery) progress_ = Progress::kFailed;
+    return true;
   }
 
   void record_stall(std::int64_t pending, MonotonicTime now, RunOutput& output) {
@@ -387,8 +396,7 @@ class MarkCounts final : public CommandWatch {
       writes_owed_ = std::exchange(next_batch_, next_batch_ * 2);
       wait_->fewest = INT64_MAX;
     } else if (!std::exchange(has_told_wait_, true)) {
-      output.notes.push_back(fmt::format("{} wrong. Waiting for work in the background, for at least {}",
-                                         wrong == 1 ? "1 write is" : plural(wrong, "write") + " are",
+      output.notes.push_back(fmt::format("waiting for {} to settle, for at least {}", plural(wrong, "write"),
                                          print_duration(plan_.expect_recovery)));
     } else if (now > wait_->began + kHoldAfter && footprints_.count_pending(at(now)) > 0 &&
                !std::exchange(has_trailed_, true)) {

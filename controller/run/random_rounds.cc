@@ -1,9 +1,11 @@
 #include "controller/run/random_rounds.h"
 
 #include "checkers/simple/round_terms.h"
+#include "controller/plan/round_choice.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <numeric>
 
 namespace ordeal {
 namespace {
@@ -11,12 +13,6 @@ namespace {
 constexpr Duration kBaselineLoadMax = seconds(5);
 /// No whole number of seconds, or a client's idle timer and its retry timer would expire together.
 constexpr Duration kRestBeforeOutage = milliseconds(3500);
-
-std::string card_words(const FaultRequest& card) {
-  const std::string name = card.reject ? "reject" : card.shape.empty() ? card.fault : card.shape;
-  return fmt::format("{} {}{}{}", name, card.role.empty() ? card.target : card.role,
-                     card.to.empty() ? "" : "→", card.to);
-}
 
 /// A restart clears what a component has leaked in the faults of its dependencies. So the restarts of callers
 /// come first, and leaks add up over the other rounds.
@@ -46,27 +42,23 @@ RandomRounds::RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& exam
             RandomFaults drawn = random_;
             // Then only the times are drawn here, and a kind need not fit the cluster as a whole.
             if (drawn.follows_dependencies) drawn.deck.emplace_back();
+            if (!drawn.follows_dependencies) drawn.deck = chosen_deck(plan, {}, {});
             return drawn;
           }(),
           {}, random_.gap_max + random_.duration_max, plan.nodes, rng.split("schedule")) {}
 
 std::vector<FaultRequest> RandomRounds::untried() const {
   const Checkup& seen = examiner_.health().learned();
-  std::vector<FaultRequest> deck = deck_of(plan_, seen.running, seen.connections);
+  std::vector<FaultRequest> deck = chosen_deck(plan_, seen.running, seen.connections);
   std::erase_if(deck, [&](const FaultRequest& card) { return std::ranges::count(tried_, card) > 0; });
   return deck;
 }
 
 std::vector<std::string> RandomRounds::untried_outages() const {
-  std::set<std::string> roles;
-  if (random_.outage == Duration()) return {};
   const Checkup& seen = examiner_.health().learned();
-  for (const auto& [from, to] : seen.connections) {
-    const bool is_wanted = random_.role.empty() || random_.role == to;
-    if (from != to && is_wanted && seen.running.contains(to) && !tried_outages_.contains(to))
-      roles.insert(to);
-  }
-  return {roles.begin(), roles.end()};
+  std::vector<std::string> roles = chosen_outages(plan_, seen.running, seen.connections);
+  std::erase_if(roles, [&](const std::string& role) { return tried_outages_.contains(role); });
+  return roles;
 }
 
 bool RandomRounds::begin_outage(MonotonicTime now) {
@@ -99,6 +91,8 @@ bool RandomRounds::begin_next(MonotonicTime now) {
   std::vector<FaultRequest> cards = random_.follows_dependencies ? untried() : std::vector<FaultRequest>();
   std::vector<DueFault> drawn = draws_.take(random_.gap_max);
   if (drawn.empty()) return false;
+  // The nodes may have turned out not to support the chosen faults.
+  if (!random_.follows_dependencies && has_choice(plan_) && chosen_deck(plan_, {}, {}).empty()) return false;
   draws_.random_ended(Duration());
   if (random_.follows_dependencies && cards.empty()) return begin_outage(now);
   // A fault that the end of the load would cut short proves less than its record says.
@@ -128,7 +122,7 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
     }
     case Stage::kRest:
       if (now.monotonic < began_ + kRestBeforeOutage) return true;
-      output.notes.push_back(
+      output.steps.push_back(
           fmt::format("a long outage: {} stays down for {}", due_.request.role, print_duration(due_.length)));
       faults_.enqueue(due_, now.monotonic);
       stage_ = Stage::kFault;
@@ -213,21 +207,30 @@ bool RandomRounds::recovered(MonotonicTime now, RunOutput& output) {
   if (overdue_since_ && restarted_ &&
       (was_busy(*restarted_, now) || !was_busy(*restarted_ - plan_.expect_recovery, *restarted_)))
     recorder_.append(make_op(kNemesisProcess, kCuredByRestart, {}, span_of_round(*restarted_)), now, output);
-  output.notes.push_back(round_words() + ": recovered");
+  output.steps.push_back(round_words() + ": recovered");
+  if (!is_long_ && !restarted_) lengths_.push_back(now - began_);
   return begin_next(now);
 }
 
 bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput& output) {
   const bool restarts = has_failed && !restarted_ && may_restart();
-  output.notes.push_back(fmt::format("{}: did not recover, so {}", round_words(),
+  output.notes.push_back(fmt::format("{}: {}, so {}", round_words(),
+                                     plan_.is_inspected && has_failed ? "failed" : "did not recover",
                                      restarts ? "all nodes are restarted" : "the load ends"));
   // A finding outranks this. If the verdict excuses that finding, the restart must not make the run valid.
-  if (has_failed && !restarted_)
-    tally_.blame("probes-failed", "the system did not recover from " + round_words());
+  if (has_failed && !restarted_) {
+    const std::string why = "the system did not recover from " + round_words();
+    // If this failure is a known one, the run can still pass.
+    restarts && !plan_.system.known.empty() ? tally_.blame_in_the_end(kRoundFailed, why)
+                                            : tally_.blame(kRoundFailed, why);
+  }
   if (!restarts) {
     tally_.leave_unchecked(
         "rounds-unplayed",
-        fmt::format("further faults, because the system did not recover in time after round {}", round_));
+        plan_.is_inspected
+            ? fmt::format("further faults, because --inspect ended the load after round {}", round_)
+            : fmt::format("further faults, because the system did not recover in time after round {}",
+                          round_));
     return false;
   }
   restarted_ = now;
@@ -239,12 +242,29 @@ bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput&
   return true;
 }
 
+std::optional<Duration> RandomRounds::time_left(MonotonicTime now) const {
+  if (!random_.follows_dependencies) return std::nullopt;
+  // A guess until a round has ended. A recovery is watched for at least a second, and again after the gap.
+  const Duration each =
+      lengths_.empty() ? random_.duration_max + random_.gap_max + seconds(2)
+                       : std::accumulate(lengths_.begin(), lengths_.end(), Duration()) / std::ssize(lengths_);
+  const Duration long_round = kRestBeforeOutage + random_.outage + each;
+  const Duration present = round_ == 0 ? Duration() : began_ + (is_long_ ? long_round : each) - now;
+  return std::max(present, Duration()) + each * std::ssize(untried()) +
+         long_round * std::ssize(untried_outages());
+}
+
 void RandomRounds::load_ended() {
+  const Checkup& seen = examiner_.health().learned();
+  if (const Status named = check_only(plan_, seen.running, seen.connections); !named.ok())
+    tally_.blame("round-not-found", "among the connections that the run saw, " + named.error().message);
   std::vector<std::string> names;
   for (const FaultRequest& card : random_.follows_dependencies ? untried() : std::vector<FaultRequest>())
-    names.push_back(card_words(card));
-  for (const std::string& role : untried_outages()) names.push_back("long kill " + role);
-  if (!names.empty())
+    names.push_back(name_of_fault(card, "", node_names_of(plan_)));
+  for (const std::string& role : untried_outages())
+    names.push_back(fmt::format("{}kill {}", kLongRound, role));
+  // With --inspect, the failed round has said why no more were played.
+  if (!names.empty() && !plan_.is_inspected)
     tally_.leave_unchecked("rounds-unplayed",
                            fmt::format("{}, because the load ended first", fmt::join(names, ", ")));
 }

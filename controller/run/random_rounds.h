@@ -14,6 +14,9 @@
 
 namespace ordeal {
 
+/// The code of the reason that each failed round gives for a vacuous run.
+inline constexpr std::string_view kRoundFailed = "probes-failed";
+
 class RandomRounds {
  public:
   /// The references are the run's and must outlive this. Requires: plan.random_faults.
@@ -24,6 +27,8 @@ class RandomRounds {
   [[nodiscard]] bool run_due(Now now, MonotonicTime load_start, RunOutput& output);
   /// Tells the tally what an application did not meet.
   void load_ended();
+  /// By the faults that are still to be played. None: they go on until the time limit.
+  [[nodiscard]] std::optional<Duration> time_left(MonotonicTime now) const;
   /// Ordeal itself was stalled for this long, until now.
   void stalled(Duration length, MonotonicTime now);
   /// An idle client notices an outage in another way than a busy one, so the load rests before a long one.
@@ -63,6 +68,7 @@ class RandomRounds {
   MonotonicTime healed_;
   MonotonicTime load_limit_;
   std::size_t round_ = 0;
+  std::vector<Duration> lengths_;  ///< of the short rounds that are over
   std::vector<FaultRequest> tried_;
   std::set<std::string> tried_outages_;
   StallTimes stalls_;

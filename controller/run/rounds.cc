@@ -82,6 +82,13 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
   return false;
 }
 
+std::optional<Duration> Rounds::time_left(MonotonicTime now) const {
+  if (spans_.size() < 2) return std::nullopt;
+  const Duration each = (spans_.back().began - spans_.front().began) / (std::ssize(spans_) - 1);
+  const std::int64_t unplayed = std::int64_t{count_} * plan_.rounds_repeat - std::ssize(spans_);
+  return each * unplayed + std::max(spans_.back().began + each - recorder_.since_start(now), Duration());
+}
+
 void Rounds::load_ended() {
   const std::size_t all = std::size_t{count_} * plan_.rounds_repeat;
   if (spans_.size() == all) return;

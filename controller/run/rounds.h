@@ -24,6 +24,8 @@ class Rounds {
   [[nodiscard]] bool run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& output);
   /// Tells the fault runner of the rounds that never began.
   void load_ended();
+  /// By the mean length of the rounds so far. None before the second round.
+  [[nodiscard]] std::optional<Duration> time_left(MonotonicTime now) const;
 
   [[nodiscard]] const std::vector<RoundSpan>& spans() const { return spans_; }
 

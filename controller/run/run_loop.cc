@@ -4,6 +4,7 @@
 #include "checkers/simple/stall_times.h"
 #include "common/op_errors.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/round_choice.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/command_terms.h"
@@ -107,7 +108,7 @@ void RunLoop::State::on(const NodeObservation& observation) {
   if (observation.reachable) faults.seen_running(observation.node);
   examiner.nodes().observe(observation);
   if (powers.merges) agreement.observe(now.monotonic, observation);
-  if (auto note = cluster.observe(observation)) output->notes.push_back(std::move(*note));
+  if (auto note = cluster.observe(observation)) output->steps.push_back(std::move(*note));
 }
 
 void RunLoop::State::on(const Trouble& trouble) {
@@ -209,8 +210,10 @@ void RunLoop::State::begin_load() {
   load_start = now.monotonic;
   load_began = output->load_began = true;
   std::optional<RandomFaults> random = random_rounds ? std::nullopt : plan.random_faults;
-  if (const Checkup& seen = examiner.health().learned(); random && random->follows_dependencies)
-    random->deck = deck_of(plan, seen.running, seen.connections);
+  if (const Checkup& seen = examiner.health().learned(); random) {
+    random->deck = chosen_deck(plan, seen.running, seen.connections);
+    if (random->deck.empty() && has_choice(plan)) random.reset();
+  }
   FaultSchedule schedule(std::move(random), plan.fault_events, plan.time_limit, plan.nodes,
                          rng.split("schedule"));
   faults.begin(std::move(schedule), load_start);
@@ -218,9 +221,9 @@ void RunLoop::State::begin_load() {
   output->notes.push_back("load begins");
   auto checker = workload->live_checker();
   if (plan.system.promises_other() && !uses_commands(plan)) {
-    output->notes.push_back("no live checking, because the system only guarantees " + plan.system.level);
+    output->steps.push_back("no live checking, because the system only guarantees " + plan.system.level);
   } else if (!checker.ok()) {
-    output->notes.push_back("no live checking: " + checker.error().message);
+    output->steps.push_back("no live checking: " + checker.error().message);
   }
 }
 
@@ -231,6 +234,13 @@ bool RunLoop::State::stops_at_crash() const {
 /// In a round, a trigger skips only that round's time.
 MonotonicTime RunLoop::State::load_limit() const {
   return load_start + longest_load(plan) - (rounds.empty() ? faults.skipped() : Duration());
+}
+
+Duration RunLoop::State::load_left() const {
+  const Duration most = std::max(load_limit() - now.monotonic, Duration());
+  const std::optional<Duration> guess =
+      random_rounds ? random_rounds->time_left(now.monotonic) : rounds.time_left(now.monotonic);
+  return std::min(most, guess.value_or(most));
 }
 
 bool RunLoop::State::run_load() {
@@ -266,7 +276,7 @@ void RunLoop::State::begin_healing() {
   }
   faults.stop(now.monotonic, *output);
   if (!stopped_at_violation && !had_crash) rounds.load_ended();
-  output->notes.push_back(load_began ? kNoteLoadEnded : "healing");
+  output->steps.push_back(load_began ? kNoteLoadEnded : "healing");
 }
 
 /// First each fault by itself, so that the history says when it was gone; then everything; then until the
@@ -284,7 +294,9 @@ bool RunLoop::State::run_healing() {
   if (!recovery_start) {
     recovery_start = now.monotonic;
     readiness.reset(now.monotonic);
-    const bool may_be_valid = faults.heal_verified() == true && !interrupted && !violation && !had_crash;
+    // A symptom may be a known one, and then all the rest must be right.
+    const bool may_pass = (!violation && !had_crash) || !plan.system.known.empty();
+    const bool may_be_valid = faults.heal_verified() == true && !interrupted && may_pass;
     examiner.begin_recovery(may_be_valid, now.monotonic, *output);
   }
   // The verdict stands, and a cluster without its majority will not recover.
@@ -448,6 +460,7 @@ RunProgress RunLoop::progress() const {
     progress.elapsed =
         (state.phase == RunPhase::kLoad ? state.now.monotonic : state.load_end) - state.load_start;
   }
+  if (state.phase == RunPhase::kLoad) progress.left = state.load_left();
   progress.invoked = total.invoked;
   progress.ok = total.ok;
   progress.fail = total.fail;
@@ -481,7 +494,7 @@ RunSummary RunLoop::summary() const {
     summary.vacuous.emplace_back("unfinished", "the run has not ended");
     return summary;
   }
-  summary.vacuous = state.tally.blames();
+  summary.vacuous = state.tally.all_blames();
   if (!state.load_began) return summary;
   auto counts = std::make_shared<LoadCounts>(state.tally.counts());
   counts->faults = state.faults.counts();

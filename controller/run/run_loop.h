@@ -118,7 +118,8 @@ struct RunOutput {
   std::optional<CheckupRequest> checkup;  ///< never while another one is open
   std::vector<std::size_t> released;  ///< holds of file calls (NodeEvent) that no fault waits for any more
   std::optional<std::vector<ArmedCall>> armed;  ///< the calls to hold from now on, if they have changed
-  std::vector<std::string> notes;               ///< for the log: leader changes, faults in force
+  std::vector<std::string> steps;               ///< what every run does, for a verbose log: faults, leaders
+  std::vector<std::string> notes;               ///< what else the user should know
   MonotonicTime next_wake;                      ///< step again at this time at the latest
   bool finished = false;
   bool ends_idle_programs = false;  ///< so that their connections close (crowded_nodes.h)
@@ -149,6 +150,7 @@ struct RunProgress {
   std::uint64_t faults_healed = 0;         ///< gone by probe
   std::optional<LiveViolation> violation;  ///< the first, where the workload can be watched
   std::uint64_t mismatch = 0;              ///< the part of `fail` whose comparison found another value
+  std::optional<Duration> left = {};       ///< of the load, as an estimate. None in any other phase
 };
 
 /// When a phase began and ended, on the history's clock.

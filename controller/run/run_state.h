@@ -65,6 +65,7 @@ struct RunLoop::State {
   bool run_load();
   [[nodiscard]] bool stops_at_crash() const;
   [[nodiscard]] MonotonicTime load_limit() const;
+  [[nodiscard]] Duration load_left() const;
   bool run_healing();
   bool run_converging();
   bool run_final_reads();

@@ -47,6 +47,12 @@ void Tally::completed(const Op& op, bool final) {
         fmt::format("{} of {}: {}", op.f, name_keys(keys_touched(op.key, op.value)), op.error);
 }
 
+std::vector<VacuousReason> Tally::all_blames() const {
+  std::vector<VacuousReason> all = final_blames_;
+  all.insert(all.end(), blames_.begin(), blames_.end());
+  return all;
+}
+
 Tally::Count Tally::total() const {
   Count total = counts_.final;
   const auto include = [&](const Count& count) {

@@ -42,6 +42,10 @@ class Tally {
   void completed(const Op& op, bool final);
   /// The run as a whole went wrong: no leader, interrupted, an agent lost.
   void blame(std::string_view code, std::string text) { blames_.emplace_back(code, std::move(text)); }
+  /// The same, but the run still makes all of its final checks.
+  void blame_in_the_end(std::string_view code, std::string text) {
+    final_blames_.emplace_back(code, std::move(text));
+  }
 
   /// The run counts, but does not cover this.
   void leave_unchecked(std::string code, std::string text) {
@@ -51,6 +55,8 @@ class Tally {
 
   [[nodiscard]] const std::vector<Unchecked>& unchecked() const { return unchecked_; }
   [[nodiscard]] const std::vector<VacuousReason>& blames() const { return blames_; }
+  /// With those for the end.
+  [[nodiscard]] std::vector<VacuousReason> all_blames() const;
   [[nodiscard]] Count total() const;
   [[nodiscard]] const LoadCounts& counts() const { return counts_; }
   [[nodiscard]] const Count& final_reads() const { return counts_.final; }
@@ -65,6 +71,7 @@ class Tally {
   LoadCounts counts_;
   Count examiner_;  ///< without its final reads
   std::vector<VacuousReason> blames_;
+  std::vector<VacuousReason> final_blames_;
   std::vector<Unchecked> unchecked_;
 };
 

@@ -17,6 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using report::escape_html;
+using report::SectionContent;
 
 std::string run_links(const Folder& folder, const Record& record) {
   std::vector<std::string> links;
@@ -76,19 +77,41 @@ std::string problem_html(const Planner& planner, const Folder& folder, std::size
   return html;
 }
 
-std::string problem_table(const Planner& planner) {
-  std::string rows;
-  for (std::size_t i = 0; i < planner.problems().size(); ++i) {
-    const Route& route = planner.problems()[i].main();
-    rows += fmt::format(
-        R"(<tr><td><a href="#problem-{0}">{0}</a></td><td>{1}</td><td>{2}{3}</td><td>{4}</td></tr>)", i + 1,
-        escape_html(route.sentence()), route.known ? "known, " : "", route.repeat_text(),
-        planner.problems()[i].routes.size());
+SectionContent problems_section(const Planner& planner) {
+  std::vector<std::vector<std::string>> rows;
+  for (const Problem& problem : planner.problems()) {
+    const Route& route = problem.main();
+    rows.push_back(
+        {fmt::format(R"(<a href="#problem-{0}">Problem {0}</a>)", rows.size() + 1),
+         escape_html(route.sentence()),
+         fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
+                     route.known ? "unknown" : "invalid", route.known ? "known" : "new", route.repeat_text()),
+         std::to_string(problem.routes.size())});
   }
-  if (rows.empty()) return "";
-  return R"(<div class="scroll"><table><thead><tr><th>Problem</th><th>What happens</th><th>Status</th>)"
-         "<th>Plans</th></tr></thead><tbody>" +
-         rows + "</tbody></table></div>";
+  if (rows.empty()) return {};
+  return {plural(rows.size(), "problem"),
+          report::cards_table("", {"Problem", "What happens", "Status", "Plans"}, rows, "problem")};
+}
+
+/// As the verdict of a report, with the first problem that is not known as its headline.
+std::string search_verdict_html(const Planner& planner) {
+  const Summary summary = summarise(planner);
+  const std::vector<Problem>& problems = planner.problems();
+  const auto first = std::ranges::find_if(problems, [](const Problem& each) { return !each.main().known; });
+  const std::string conclusion = summary.conclusion();
+  if (first != problems.end())
+    return report::verdict_banner("invalid", "✗", plural(summary.problems - summary.known, "problem"),
+                                  fmt::format(R"(<p class="says">{}</p><p class="why">{}</p>)",
+                                              escape_html(first->main().sentence()), conclusion));
+  const std::string says = fmt::format(R"(<p class="says">{}</p>)", conclusion);
+  if (!summary.shortfall().empty()) return report::verdict_banner("vacuous", "∅", "Too little tested", says);
+  return report::verdict_banner("valid", "✓", problems.empty() ? "No problem" : "Nothing new", says);
+}
+
+std::string unsearched_html(const Heading& heading) {
+  std::string items;
+  for (const std::string& note : heading.notes) items += fmt::format("<li>{}</li>", escape_html(note));
+  return items.empty() ? "" : R"(<ul class="reasons">)" + items + "</ul>";
 }
 
 std::string stops_html(const Planner& planner) {
@@ -214,16 +237,15 @@ std::string replay_command(const Folder& folder, std::size_t problem, std::size_
 
 std::string render_search_page(const Heading& heading, const Planner& planner, const Folder& folder) {
   report::Page page{"Search of " + heading.system, "Search of " + heading.system};
-  page.summary =
-      fmt::format(R"(<section aria-label="Summary"><p class="says">{}</p>)", summarise(planner).conclusion());
-  for (const std::string& note : heading.notes)
-    page.summary += fmt::format(R"(<p class="lead">Not checked: {}.</p>)", escape_html(note));
-  page.summary += problem_table(planner) + "</section>";
+  page.summary = search_verdict_html(planner);
+  page.sections.push_back({"problems", "Problems", problems_section(planner)});
   for (std::size_t i = 0; i < planner.problems().size(); ++i) {
     const std::string name = fmt::format("Problem {}", i + 1);
     page.sections.push_back(
         {fmt::format("problem-{}", i + 1), name, {name, problem_html(planner, folder, i, heading.flags)}});
   }
+  if (const std::string html = unsearched_html(heading); !html.empty())
+    page.sections.push_back({"unchecked", "Not checked", {"Not checked", html}});
   if (const std::string html = stops_html(planner); !html.empty())
     page.sections.push_back({"stops", "Stops on purpose", {"Stops on purpose", html}});
   if (!planner.catalogue().entries().empty())

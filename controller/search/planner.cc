@@ -182,7 +182,7 @@ void Planner::add(std::vector<Record> records) {
     std::erase_if(replays_,
                   [&](const Job& replay) { return !record.is_migrated && replay.key() == record.key; });
   }
-  problems_ = find_problems(records_, catalogue_, experience_, scope_.known);
+  problems_ = find_problems(records_, catalogue_, experience_, {scope_.known, scope_.known_symptoms});
 }
 
 bool Planner::is_in_shard(const Point& point) const {
@@ -250,7 +250,7 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
       if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
       // Only its shrunk name can show that a failure is a known one.
-      is_urgent = !scope_.known.empty() && !route.known;
+      is_urgent = !(scope_.known.empty() && scope_.known_symptoms.empty()) && !route.known;
       least = turn;
     }
   }

@@ -27,6 +27,7 @@ struct Scope {
   std::uint32_t value_size = 0;  ///< of the registers of some runs; 0: all runs have short values
   std::uint32_t low_rate = 0;    ///< of some runs; 0: all runs have that of their base
   std::set<Method> without = {};
+  std::vector<KnownSymptom> known_symptoms = {};  ///< the key `known`, beside `search.known`
 
   [[nodiscard]] bool allows(const Job& job) const;
 };

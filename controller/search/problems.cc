@@ -1,5 +1,7 @@
 #include "controller/search/problems.h"
 #include "controller/campaign/log_lines.h"
+#include "controller/plan/round_choice.h"
+#include "nemesis/faults/file_point.h"
 
 #include <fmt/format.h>
 
@@ -81,10 +83,15 @@ bool may_be_one_bug(const Route& one, const Route& other) {
 
 /// Whether the user has accepted the failure, whichever of these causes it has. What is merely like a known
 /// problem does not count, or that would hide other bugs.
-bool is_known(const std::vector<Cause>& causes, const std::vector<std::string>& known) {
-  const auto is_listed = [&](const std::string& name) { return std::ranges::count(known, name) > 0; };
+bool is_known(const std::vector<Cause>& causes, const Known& known) {
+  const auto is_listed = [&](const std::string& name) { return std::ranges::count(known.names, name) > 0; };
   return std::ranges::all_of(causes, [&](const Cause& cause) {
-    return is_listed(cause.symptom) || is_listed(cause.name()) || is_listed(cause.wide_name());
+    const std::string round = name_of_round(cause.events, {cause.roles, {}});
+    const auto accepts = [&](const KnownSymptom& entry) {
+      return entry.symptom == cause.symptom && !cause.events.empty() && fits_pattern(entry.round, round);
+    };
+    return is_listed(cause.symptom) || is_listed(cause.name()) || is_listed(cause.wide_name()) ||
+           std::ranges::any_of(known.symptoms, accepts);
   });
 }
 
@@ -105,7 +112,7 @@ auto standing_of(const Route& route) {
 
 class RouteFinder {
  public:
-  RouteFinder(const Evidence& evidence, const Catalogue& catalogue, const std::vector<std::string>& known)
+  RouteFinder(const Evidence& evidence, const Catalogue& catalogue, const Known& known)
       : evidence_(evidence), catalogue_(catalogue), known_(known) {}
 
   void add(const Failure& failure) {
@@ -165,7 +172,7 @@ class RouteFinder {
 
   const Evidence& evidence_;
   const Catalogue& catalogue_;
-  const std::vector<std::string>& known_;
+  const Known& known_;
   std::vector<Route> routes_;
   bool is_accepted_ = false;  ///< the failure that is being added
 };
@@ -216,7 +223,7 @@ std::vector<report::LogQuote> Route::telling_lines(const Experience& experience)
 }
 
 std::vector<Problem> find_problems(const std::deque<Record>& records, const Catalogue& catalogue,
-                                   const Experience& experience, const std::vector<std::string>& known) {
+                                   const Experience& experience, const Known& known) {
   const Evidence evidence(records, catalogue, experience);
   RouteFinder finder(evidence, catalogue, known);
   for (const Record& record : records) {

@@ -34,11 +34,16 @@ struct Problem {
   [[nodiscard]] const Route& main() const { return routes.front(); }
 };
 
+/// What the user accepts.
+struct Known {
+  const std::vector<std::string>& names;  ///< of problems, or of symptoms
+  const std::vector<KnownSymptom>& symptoms;
+};
+
 /// Those that have repeated come first, in the order in which they were seen. They refer to the records.
-/// `known` has names and symptoms.
 [[nodiscard]] std::vector<Problem> find_problems(const std::deque<Record>& records,
                                                  const Catalogue& catalogue, const Experience& experience,
-                                                 const std::vector<std::string>& known);
+                                                 const Known& known);
 
 /// Whether it would likely show a problem again, so that one easy bug does not fill the night.
 [[nodiscard]] bool repeats_problem(const Aim& aim, const std::vector<Problem>& problems);

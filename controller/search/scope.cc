@@ -164,14 +164,17 @@ std::string description_in(const std::filesystem::path& folder) {
   return folder / (std::filesystem::exists(folder / "system.yaml", ignored) ? "system.yaml" : "system.yml");
 }
 
-/// To accept a problem in `search.known` must not begin a new search. The identity begins with system.yaml.
+/// To accept a problem in `known` or `search.known` must not begin a new search. The identity begins with
+/// system.yaml.
 std::string without_search_key(const std::string& identity) {
   std::string kept;
   std::istringstream lines(identity);
   bool is_inside = false;
   for (std::string line; std::getline(lines, line);) {
     if (line.empty() || line == "\r" || line.starts_with('#')) continue;
-    is_inside = line.starts_with("search:") || (is_inside && line.starts_with(' '));
+    // The items of a list need no indentation.
+    const bool goes_on = line.starts_with(' ') || line.starts_with("- ") || line.starts_with(']');
+    is_inside = line.starts_with("search:") || line.starts_with("known:") || (is_inside && goes_on);
     if (!is_inside) kept += line + '\n';
   }
   return kept;
@@ -238,6 +241,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   if (setting.scope.repertoire.requests.empty())
     return Error{ErrorCode::kUnsupported, "no fault can be injected here. Run `ordeal doctor`"};
   setting.scope.known = declared.known;
+  setting.scope.known_symptoms = usual->plan.system.known;
   if (!options.concurrency && std::ranges::all_of(setting.scope.bases, load_may_rise))
     setting.scope.crowd = std::min(kCrowdMax, 6 * usual->plan.nodes);
   if (!options.rate && std::ranges::all_of(setting.scope.bases, load_may_rise))

@@ -3,6 +3,7 @@
 #include "controller/report/assets.h"
 #include "controller/report/page.h"
 #include "controller/serve/pages.h"
+#include "controller/serve/run_views.h"
 #include "controller/store/live.h"
 #include "os/files.h"
 #include "os/percent.h"
@@ -81,6 +82,14 @@ BrowseResponse file(const std::filesystem::path& folder, const std::vector<std::
                                   : response(200, content_type(parts.back()), kFilePolicy, "");
   result.file = std::move(opened);
   return result;
+}
+
+BrowseResponse comparison(const Store& store, const std::optional<RunEntry>& previous,
+                          const RunEntry& entry) {
+  if (!previous) return failure(404, "the store has no earlier run of this system");
+  Result<std::string> page = comparison_with(store, *previous, entry);
+  if (!page.ok()) return failure(status_of(page.error()), page.error().message);
+  return response(200, "text/html; charset=utf-8", kReportPolicy, *std::move(page));
 }
 
 }  // namespace
@@ -196,8 +205,12 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
   Result<RunEntry> entry = store.find(below[kept] + "/" + below[kept + 1], now);
   if (!entry.ok()) return failure(status_of(entry.error()), "run not found");
   const std::filesystem::path path = store.path_of(*entry);
-  entry->id.insert(0, prefix);
   const std::vector<std::string> inner(below.begin() + static_cast<std::ptrdiff_t>(kept + 2), below.end());
+  const bool compares = inner == std::vector<std::string>{kPreviousRunPage};
+  const std::optional<RunEntry> previous =
+      inner.empty() || compares ? find_previous_run(store, *entry, now) : std::nullopt;
+  if (compares) return comparison(store, previous, *entry);
+  entry->id.insert(0, prefix);
   // A search's page links to folders of a run. The run's page lists their files.
   const bool is_folder = inner.size() == 1 && is_plain_directory(path / inner[0]);
   if (!inner.empty() && !(kept > 0 && is_folder))
@@ -212,7 +225,9 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
     Result<LiveRecord> record = text.ok() ? parse_live(*text) : Result<LiveRecord>(text.error());
     if (record.ok()) live = *std::move(record);
   }
-  return html(200, run_page(*entry, list_files(path), live));
+  if (std::optional<std::string> so_far = live ? report_so_far(path, *entry, *live) : std::nullopt)
+    return response(200, "text/html; charset=utf-8", kReportPolicy, *std::move(so_far));
+  return html(200, run_page(*entry, list_files(path), live, previous));
 }
 
 /// For programs that copy the store: /files lists every file, oldest run first, and gives each below it as

@@ -2,11 +2,15 @@
 
 #include "common/text_parts.h"
 #include "controller/report/encode.h"
+#include "controller/report/known_text.h"
+#include "controller/report/page.h"
+#include "controller/serve/run_views.h"
 #include "controller/store/live.h"
 #include "controller/timeline/wording.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <chrono>
@@ -125,28 +129,28 @@ std::string results_html(const std::vector<ResultPage>& results) {
 
 std::string live_html(const LiveRecord& record) {
   const RunProgress& live = record.progress;
-  const std::string violation =
-      record.violation.empty() ? ""
-                               : fmt::format(R"(<p class="bad" data-testid="violation">Violation at {}</p>)",
-                                             escape_html(record.violation));
-  std::string faults;
-  for (const std::string& fault : live.faults_in_force) faults += "<li>" + escape_html(fault) + "</li>";
-  return fmt::format(
-             R"(<section aria-labelledby="live-h"><h2 id="live-h">Running: {}</h2>{}<dl class="identity" data-testid="live">)",
-             to_text(live.phase), violation) +
-         definition_html("Elapsed", length_words(live.elapsed)) +
-         definition_html("Operations", count_words(live.invoked)) +
-         definition_html("ok", count_words(live.ok)) +
-         definition_html("fail", failure_words(live.fail, live.mismatch)) +
-         definition_html("info", count_words(live.info)) + definition_html("open", count_words(live.open)) +
-         definition_html("Leader", live.leader == kNoNode
-                                       ? "none known"
-                                       : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
-         definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", live.faults_asked,
-                                               live.faults_verified, live.faults_healed)) +
-         "</dl>" +
-         (faults.empty() ? "<p>No fault is active.</p>" : "<p>Active faults:</p><ul>" + faults + "</ul>") +
-         "<p><small>This page refreshes itself.</small></p></section>";
+  std::string says =
+      fmt::format(R"(<p class="says">Running: {}{}. {}</p>)", to_text(live.phase),
+                  live.left ? fmt::format(", {} left", time_left_words(*live.left)) : "",
+                  live.faults_in_force.empty()
+                      ? "No fault is active."
+                      : escape_html(fmt::format("Active: {}.", fmt::join(live.faults_in_force, "; "))));
+  if (!record.violation.empty())
+    says += fmt::format(R"(<p class="bad" data-testid="violation">Violation at {}</p>)",
+                        escape_html(record.violation));
+  const std::string counts =
+      R"(<dl class="system" data-testid="live">)" + definition_html("Elapsed", length_words(live.elapsed)) +
+      definition_html("Operations", count_words(live.invoked)) + definition_html("ok", count_words(live.ok)) +
+      definition_html("fail", failure_words(live.fail, live.mismatch)) +
+      definition_html("info", count_words(live.info)) + definition_html("open", count_words(live.open)) +
+      definition_html("Leader", live.leader == kNoNode
+                                    ? ""
+                                    : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
+      definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", live.faults_asked,
+                                            live.faults_verified, live.faults_healed)) +
+      "</dl>";
+  return verdict_banner("unknown", "…", "Running", says + R"(<p class="why">This page refreshes itself.</p>)",
+                        counts);
 }
 
 std::string verdict_html(const VerdictRecord& verdict) {
@@ -161,7 +165,9 @@ std::string verdict_html(const VerdictRecord& verdict) {
                                    ? ""
                                    : fmt::format(R"(<p class="says" data-testid="headline">{}</p>)",
                                                  escape_html(verdict.headline.text));
-  return headline + R"(<dl class="identity">)" + definition_html("Duration", length_words(verdict.length)) +
+  const std::string known = known_words(verdict);
+  return headline + (known.empty() ? "" : R"(<p class="notice">)" + escape_html(known) + "</p>") +
+         R"(<dl class="identity">)" + definition_html("Duration", length_words(verdict.length)) +
          definition_html("Operations", count_words(ops.invoked)) +
          definition_html("ok", count_words(ops.ok)) + definition_html("fail", count_words(ops.fail)) +
          definition_html("info", count_words(ops.info + ops.open)) +
@@ -264,7 +270,7 @@ std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, cons
 }
 
 std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,
-                     const std::optional<LiveRecord>& live) {
+                     const std::optional<LiveRecord>& live, const std::optional<RunEntry>& previous) {
   const auto has = [&](std::string_view name) { return std::ranges::count(files, name, &RunFile::path) > 0; };
   std::string body = fmt::format(R"(<section><p class="outcome">{}</p>)", tag(outcome_word(entry)));
   if (entry.state == RunState::kInterrupted) {
@@ -276,12 +282,22 @@ std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,
   if (has(file_names::kReport))
     body += fmt::format(R"(<p><a class="action" href="{}report.html">Open the report</a></p>)",
                         escape_html(run_url(entry)));
+  if (previous)
+    body += fmt::format(
+        R"(<p><a data-testid="previous" href="{}{}">Compare with the previous run</a> of {}, which was {}.</p>)",
+        escape_html(run_url(entry)), kPreviousRunPage, started_words(*previous),
+        tag(outcome_word(*previous)));
   if (entry.verdict) body += verdict_html(*entry.verdict);
   if (entry.info) body += info_html(*entry.info);
   body += "</section>";
   if (live) body += live_html(*live);
   body += files_html(entry, files);
   return page(escape_html(entry.id), entry.state == RunState::kRunning ? 2 : 0, body);
+}
+
+std::string running_html(const RunEntry& entry, const std::vector<RunFile>& files, const LiveRecord& live) {
+  return live_html(live) + R"(<details><summary>Files and details. <a href="/">All runs</a></summary>)" +
+         (entry.info ? info_html(*entry.info) : "") + files_html(entry, files) + "</details>";
 }
 
 std::string error_page(int status, std::string_view message) {

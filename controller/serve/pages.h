@@ -17,7 +17,11 @@ namespace ordeal::report {
 
 /// `live` is what the run says of itself while it goes on.
 [[nodiscard]] std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,
-                                   const std::optional<LiveRecord>& live);
+                                   const std::optional<LiveRecord>& live,
+                                   const std::optional<RunEntry>& previous);
+/// The top of the report so far, in place of a verdict.
+[[nodiscard]] std::string running_html(const RunEntry& entry, const std::vector<RunFile>& files,
+                                       const LiveRecord& live);
 
 [[nodiscard]] std::string error_page(int status, std::string_view message);
 

@@ -26,6 +26,7 @@ static void json_fields(JsonFields& json, RunProgress& progress) {
   json.field("faults_asked", progress.faults_asked);
   json.field("faults_verified", progress.faults_verified);
   json.field("faults_healed", progress.faults_healed);
+  json.field_if_set("left_ns", progress.left);
 }
 
 }  // namespace ordeal

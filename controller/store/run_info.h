@@ -7,6 +7,7 @@
 #include "common/ids.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "controller/plan/known_symptom.h"
 #include "controller/run/round_span.h"
 #include "controller/run/vacuous_reason.h"
 
@@ -20,6 +21,7 @@
 
 namespace ordeal {
 class JsonFields;
+void json_fields(JsonFields& json, KnownSymptom& known);
 }  // namespace ordeal
 
 namespace ordeal::report {
@@ -104,6 +106,7 @@ struct RunInfo {
   std::string system_folder = {};              ///< of which the run has a copy; empty: none, or not recorded
   /// argv that replays the run until just before its violation. Empty: it has none, or cannot be replayed.
   std::vector<std::string> inspect = {};
+  std::vector<KnownSymptom> known = {};  ///< as system.yaml listed them
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.
@@ -187,6 +190,7 @@ struct RoundAnomaly {
   /// entry.
   std::uint32_t first_round = 0;
   std::uint32_t last_round = 0;
+  std::string known = {};  ///< the reason for which `known` accepts them. Empty: it does not
 };
 
 /// How often a node exited by itself in a round.
@@ -233,6 +237,8 @@ struct VerdictRecord {
   std::vector<Unchecked> unchecked = {};        ///< of the run and of all its findings
   std::vector<LogQuote> log_lines = {};         ///< of an invalid run: those that may tell its cause
   std::vector<RoundResult> rounds = {};         ///< in order of time. Only runs on real nodes have them
+  /// If the run had a known symptom: its verdict without those, which sets the exit code.
+  std::optional<RunVerdict> without_known = {};
 };
 
 /// What a headline is about. Each is null if the headline names none.

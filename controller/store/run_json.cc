@@ -10,6 +10,12 @@
 
 namespace ordeal {
 
+void json_fields(JsonFields& json, KnownSymptom& known) {
+  json.field("round", known.round);
+  json.field("symptom", known.symptom);
+  json.field("reason", known.reason);
+}
+
 static void json_fields(JsonFields& json, RoundSpan& round) {
   json.field("began_ns", round.began);
   json.field("healed_ns", round.healed);
@@ -102,6 +108,7 @@ static void json_fields(JsonFields& json, RunInfo& info) {
   json.field_if_set("components", info.components);
   json.field_if_set("rounds", info.rounds);
   json.field_if_set("inspect", info.inspect);
+  json.field_if_set("known", info.known);
 }
 
 static void json_fields(JsonFields& json, OutcomeCounts& counts) {
@@ -142,6 +149,7 @@ static void json_fields(JsonFields& json, RoundAnomaly& anomaly) {
   json.field("of_data", anomaly.of_data);
   json.field("first_round", anomaly.first_round);
   json.field("last_round", anomaly.last_round);
+  json.field_if_set("known", anomaly.known);
 }
 
 static void json_fields(JsonFields& json, RoundExit& exit) {
@@ -200,6 +208,12 @@ static void json_fields(JsonFields& json, VerdictRecord& record) {
   json.field("unchecked", record.unchecked);
   json.field_if_set("log_lines", record.log_lines);
   json.field_if_set("rounds", record.rounds);
+  const std::string rest(to_text(record.without_known.value_or(RunVerdict::kInvalid)));
+  const auto word = json.converted("without_known", rest, record.without_known.has_value());
+  for (const auto each :
+       {RunVerdict::kValid, RunVerdict::kVacuous, RunVerdict::kUnknown, RunVerdict::kInvalid}) {
+    if (word == to_text(each)) record.without_known = each;
+  }
 }
 
 std::string print_run_info(const RunInfo& info) {

@@ -11,7 +11,7 @@ ordeal_library(systems
           external/command_setup.h commands/command_settings.h external/system_components.h maelstrom/maelstrom_system.h
   SOURCES catalog.cc credentials.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
-          external/description.cc external/fault_keys.cc external/guest_keys.cc external/node_keys.cc external/search_keys.cc
+          external/description.cc external/fault_keys.cc external/guest_keys.cc external/known_keys.cc external/node_keys.cc external/search_keys.cc
           external/workload_keys.cc external/words.cc
           external/client_programs.cc external/external_system.cc external/foreign.cc external/prepare.cc
           external/commands.cc external/known_answers.cc external/program_contact.cc external/system_folder.cc external/system_plan.cc

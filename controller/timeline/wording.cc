@@ -124,6 +124,11 @@ std::string length_words(Duration length) {
   return fmt::format("{} min {} s", length.ns() / 60'000'000'000, length.ns() / 1'000'000'000 % 60);
 }
 
+std::string time_left_words(Duration left) {
+  const std::int64_t whole = (left.ms() + 999) / 1000;
+  return whole < 100 ? fmt::format("{} s", whole) : fmt::format("{} min", (whole + 30) / 60);
+}
+
 std::string bytes_words(std::uint64_t bytes) {
   constexpr std::array kUnits = {"bytes", "KiB", "MiB", "GiB", "TiB"};
   if (bytes < 1024) return count_words(bytes, "byte", "bytes");

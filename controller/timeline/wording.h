@@ -32,6 +32,8 @@ namespace ordeal::report {
 [[nodiscard]] std::string moment_words(Duration time);
 /// "4.1 ms": three digits that count.
 [[nodiscard]] std::string length_words(Duration length);
+/// "40 s" or "3 min": as rough as an estimate is.
+[[nodiscard]] std::string time_left_words(Duration left);
 /// "23.5 GiB".
 [[nodiscard]] std::string bytes_words(std::uint64_t bytes);
 

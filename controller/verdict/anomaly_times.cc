@@ -227,7 +227,13 @@ void excuse_restarts(const RoundFacts& facts, Decision& decision) {
   decision.unchecked.push_back(
       {"restart", "anomalies that Ordeal's own restart of the nodes may have caused"});
   std::erase_if(decision.findings, [&](const Finding& finding) {
-    return finding.verdict == Verdict::kInvalid && time_anomalies(facts, finding).empty();
+    if (finding.verdict != Verdict::kInvalid || !time_anomalies(facts, finding).empty()) return false;
+    // These count each wrong write by itself.
+    const bool counts_all = finding.checker == kFootprintsChecker || finding.checker.starts_with("set");
+    const auto is_of_data = [&](const Witness& witness) { return time_witness(facts, witness).of_data; };
+    if (!counts_all && std::ranges::any_of(finding.witnesses, is_of_data))
+      decision.restart_hides_answers = true;
+    return true;
   });
 }
 

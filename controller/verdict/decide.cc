@@ -120,13 +120,15 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   }
   decision.verdict = judge(decision.findings, decision.vacuous);
   // A run that shows what is wrong proves something, though it could not do all that its plan expects.
-  if (decision.verdict == RunVerdict::kInvalid) decision.vacuous.clear();
+  std::vector<VacuousReason> outranked;
+  if (decision.verdict == RunVerdict::kInvalid) outranked.swap(decision.vacuous);
   if (facts) decision.rounds = judge_rounds(*facts, decision);
   // The run knew more if a checker has no verdict now, as when its program may not run.
   if (facts && evidence.stored && evidence.stored->record.ok() &&
       any_is(decision.findings, Verdict::kUnknown))
     decision.rounds = evidence.stored->record->rounds;
   if (!decision.beyond_promise) name_round_of_breach(decision);
+  if (facts && decision.verdict == RunVerdict::kInvalid) accept_known(*facts, std::move(outranked), decision);
   return decision;
 }
 

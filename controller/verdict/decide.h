@@ -51,6 +51,12 @@ struct RoundDoubt {
   std::string why;
 };
 
+/// A symptom that is not a known one. The headline tells it, although a known one may have come first.
+struct NewSymptom {
+  Finding finding;                     ///< a copy, with only the witness that shows it
+  std::optional<std::size_t> witness;  ///< its place in the original. None: the checker has kept none
+};
+
 struct Decision {
   report::RunVerdict verdict = report::RunVerdict::kUnknown;
   std::vector<Finding> findings;  ///< worst first
@@ -60,7 +66,12 @@ struct Decision {
   std::vector<Duration> stalled = {};  ///< when something went wrong that a stall of Ordeal may explain
   std::vector<RoundDoubt> doubts = {};
   bool beyond_promise = false;  ///< the plan exceeds what the system guarantees to survive
-  Status agreement;             ///< an error if the load saw a violation that every checker denies
+  /// If a symptom is a known one: the verdict without those. `vacuous` then has the reasons for this one.
+  std::optional<report::RunVerdict> without_known = {};
+  std::optional<NewSymptom> new_symptom = {};  ///< only beside known ones
+  /// Ordeal's own restart may explain a wrong answer, after which its checker looked no further.
+  bool restart_hides_answers = false;
+  Status agreement;  ///< an error if the load saw a violation that every checker denies
 };
 
 /// `plan` may be null unless the run is real or simulated. Requires: history.check_well_formed().

@@ -1,7 +1,7 @@
-// The names of rounds. A name says what the plan asked for, and leaves out the nodes that the seed chose.
+// The names of the rounds in a history, by what their faults were asked to be.
 
 #include "checkers/detail_members.h"
-#include "common/byte_text.h"
+#include "controller/plan/round_choice.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/rounds.h"
 
@@ -40,35 +40,18 @@ bool follows_its_event(const Plan& plan, const FaultRecord& fault, const Value& 
   return is_planned_at(kThatNode) && !is_planned_at(detail_text(request, "target"));
 }
 
-std::string planned_target(const RoundFacts& facts, const FaultRecord& fault, const Value& request) {
-  if (follows_its_event(facts.plan, fault, request)) return std::string(kThatNode);
-  std::string target = detail_text(request, "target");
-  if (const std::string role = detail_text(request, "role"); !role.empty()) {
-    // A fault usually hits one replica, or the connections of all replicas.
-    const bool is_usual = target.empty() || target == (fault.remote.empty() ? "one" : "all");
-    return is_usual ? role : fmt::format("{} of {}", target, role);
-  }
-  // The plan's names of components were replaced by their nodes before the run.
-  for (const report::ComponentInfo& component : facts.info.components) {
-    std::vector<std::string> nodes(component.nodes.size());
-    std::ranges::transform(component.nodes, nodes.begin(), [](NodeId node) { return node_name(node); });
-    if (!nodes.empty() && target == fmt::to_string(fmt::join(nodes, ","))) return component.name;
-  }
-  return target;
-}
-
 std::string planned_fault_name(const RoundFacts& facts, const FaultRecord& fault) {
-  const Value request = fault_request_value(facts.history, fault);
-  std::string name = fault.kind;
-  const auto add = [&](std::string_view before, const std::string& word) {
-    if (!word.empty()) name.append(before).append(word);
-  };
-  add(" ", fault.shape);
-  add(" ", planned_target(facts, fault, request));
-  add(" to ", fault.remote);
-  add(" with ", fault.reject ? "reject" : "");
-  add(" at ", detail_text(request, "when"));
-  return printable(name);
+  const Value asked = fault_request_value(facts.history, fault);
+  FaultRequest request{fault.kind, fault.shape, detail_text(asked, "target"), {}, fault.remote, fault.reject};
+  if (follows_its_event(facts.plan, fault, asked)) {
+    request.target = kThatNode;
+  } else {
+    request.role = detail_text(asked, "role");
+  }
+  NodeNames names{{}, facts.info.node_names};
+  for (const report::ComponentInfo& component : facts.info.components)
+    names.components[component.name] = component.nodes;
+  return name_of_fault(request, detail_text(asked, "when"), names);
 }
 
 }  // namespace
@@ -80,7 +63,7 @@ std::string round_name(const RoundFacts& facts, const report::RoundResult& round
        fault != facts.faults.end() && (fault->asked == round.began || fault->asked < round.ended); ++fault) {
     if (!fault->came_back) names.insert(planned_fault_name(facts, *fault));
   }
-  return fmt::to_string(fmt::join(names, " + "));
+  return fmt::to_string(fmt::join(names, kRoundNameJoint));
 }
 
 }  // namespace ordeal::verdict

@@ -8,6 +8,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/byte_text.h"
+#include "controller/plan/round_choice.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/backlog.h"
 #include "controller/run/command_terms.h"
@@ -40,8 +41,8 @@ class RoundTable {
     }
     for (const std::size_t line : nemesis_lines(history_, kLongOutage)) {
       if (RoundResult* round = round_at(history_.time(line))) {
-        round->name = "long " + round->name;
-        round->fault = "long " + round->fault;
+        round->name.insert(0, kLongRound);
+        round->fault.insert(0, kLongRound);
       }
     }
     for (const auto& [time, why] : decision.doubts) {
@@ -318,6 +319,13 @@ class RoundTable {
 
 std::string fault_words(const RoundFacts& facts, const FaultRecord& fault) {
   return printable(fault.kind + " " + describe_targets(fault, facts.plan.nodes));
+}
+
+std::vector<RoundResult> measure_rounds_so_far(const RoundFacts& facts) {
+  Decision so_far;
+  if (counts_marks(facts.plan) && !time_wrong_writes(facts.history).empty())
+    so_far.findings.push_back({kFootprintsChecker, Verdict::kInvalid, "", {}, {}});
+  return RoundTable(facts).judge(so_far);
 }
 
 std::vector<RoundResult> judge_rounds(const RoundFacts& facts, const Decision& decision) {

@@ -102,7 +102,15 @@ void explain_undecided_commands(Decision& decision);
 /// Such as "kill db" or "partition isolate-one leader". It does not depend on the seed.
 [[nodiscard]] std::string round_name(const RoundFacts& facts, const report::RoundResult& round);
 
+// known.cc
+/// Marks the symptoms that system.yaml lists as known, and decides what the run is without them. `outranked`:
+/// why it would be vacuous without a violation. Requires: the decision is invalid, and has its rounds.
+void accept_known(const RoundFacts& facts, std::vector<VacuousReason> outranked, Decision& decision);
+
 // rounds.cc
+/// For a run that goes on. No checker has run, so the outcomes mean nothing yet. The anomalies are the writes
+/// that differ from their footprint so far, which work in the background may still put right.
+[[nodiscard]] std::vector<report::RoundResult> measure_rounds_so_far(const RoundFacts& facts);
 /// Requires: the decision has its verdict.
 [[nodiscard]] std::vector<report::RoundResult> judge_rounds(const RoundFacts& facts,
                                                             const Decision& decision);

@@ -3,6 +3,7 @@
 
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/round_choice.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/command_terms.h"
 #include "controller/run/parts.h"
@@ -77,7 +78,11 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
                                          const report::RunInfo& info) {
   std::vector<Unchecked> unchecked;
   std::vector<report::FaultRecord> faults = report::faults_of(history);
-  add_spared_parts(info, faults, unchecked);
+  if (has_choice(plan)) {
+    unchecked.push_back({"rounds-unplayed", "the rounds that --only or --skip has left out"});
+  } else if (!plan.is_inspected) {
+    add_spared_parts(info, faults, unchecked);
+  }
   add_dropped_checkers(plan, unchecked);
   std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began; });
   if (faults.empty()) {

@@ -44,6 +44,10 @@ struct RandomFaults {
   /// After the other rounds, each component that others connect to is killed for this long. Zero: none is.
   Duration outage = {};
   bool overtime = false;  ///< those outages may go on beyond the time limit
+  /// Names of rounds, as controller/plan/round_choice.h reads them. Without `only`, all but `skip` are
+  /// played.
+  std::vector<std::string> only = {};
+  std::vector<std::string> skip = {};
 
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };

@@ -85,7 +85,7 @@ class RealRuns(unittest.TestCase):
         words, shown = next(examples((ROOT / "README.md").read_text(encoding="utf-8")))
         with tempfile.TemporaryDirectory() as folder:
             printed = execute([os.path.abspath(os.environ["ORDEAL"]), *words[1:]], folder).stdout
-        ends = [text.partition("load ended; healing\n")[2].splitlines() for text in (shown, printed)]
+        ends = [text.partition("\n\n")[2].splitlines() for text in (shown, printed)]
         for lines in ends:
             table = next(i for i, line in enumerate(lines) if line.startswith("round "))
             self.assertLessEqual(len(lines[:table] + lines[lines.index("", table):]), 15, printed)

@@ -40,7 +40,7 @@ class RunInPartition {
             "\nload: {concurrency: 6, rate: 100}\nfaults:\n  events:\n"
             "    - {at: 1s, for: 20s, fault: partition, shape: isolate-one, target: follower}\n");
     run_ = std::make_unique<Program>(
-        std::vector<std::string>{"ordeal", "run", "--plan", plan_, "--store", store_.path()});
+        std::vector<std::string>{"ordeal", "run", "--verbose", "--plan", plan_, "--store", store_.path()});
   }
 
   [[nodiscard]] bool partitioned() { return run_->wait_for_text("injected: partition", seconds(90)); }

@@ -15,7 +15,7 @@ class RealFaults : public testing::Test {
  protected:
   Finished run_valid(const std::string& plan) {
     Finished run =
-        run_program({"ordeal", "run", "--plan", store_.write("plan.yaml", plan), "--store", store_.path()},
+        run_program({"ordeal", "run", "--verbose", "--plan", store_.write("plan.yaml", plan), "--store", store_.path()},
                     std::chrono::seconds(180));
     EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
     return run;

@@ -140,6 +140,14 @@ class ComposeCopy final : public Cluster {
     return words;
   }
 
+  [[nodiscard]] std::vector<std::string> shell_command(NodeId node) const override {
+    constexpr std::size_t kShortId = 12;
+    std::vector<std::string> words = docker_command(engine_);
+    words.insert(words.end(),
+                 {"exec", "-it", members_.at(node.value() - 1).container.substr(0, kShortId), "sh"});
+    return words;
+  }
+
   [[nodiscard]] std::vector<Death> deaths() override {
     poll();
     return std::exchange(deaths_, {});

@@ -138,6 +138,7 @@ void Driver::step(const RunInput& input) {
   for (EnvironmentRequest& request : output.environment) injector_->request(std::move(request));
   if (output.checkup) checkups_.start(check_up(*output.checkup));
   for (const std::string& note : output.notes) hooks_.on_note(note);
+  for (const std::string& step : output.steps) (hooks_.on_step ? hooks_.on_step : hooks_.on_note)(step);
   note_lateness(output);
   next_wake_ = output.next_wake;
   finished_ = output.finished;

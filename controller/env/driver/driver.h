@@ -37,6 +37,7 @@ struct DriverHooks {
   bool lists_sends = false;    ///< and count sends too
   Async<Checkup> (*check_up)(Cluster&, Transport&, CheckupRequest) = nullptr;  ///< needed for applications
   PathMask mask_path = {};
+  std::function<void(const std::string&)> on_step = {};  ///< RunOutput::steps. Null: on_note gets them
 };
 
 /// How late something was done, over all that was done.

@@ -4,131 +4,11 @@
 #include "controller/report/headline/subject.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 #include <vector>
 
 namespace ordeal::report {
 namespace {
-
-struct Row {
-  std::string_view name;
-  NamedKind what;
-};
-
-constexpr std::string_view kMissed = "a transaction missed a write that had completed before it began";
-constexpr std::string_view kOwnMissed = "a session missed a value that it had already written or read";
-constexpr std::string_view kOwnWrite = "a transaction contradicted its own earlier read or write";
-
-constexpr std::string_view kAnomaly = "serialization anomaly";
-constexpr std::string_view kNoOrder =
-    "transactions missed each other's writes, so no serial order explains them";
-constexpr std::string_view kNoRealTimeOrder =
-    "transactions missed each other's writes, so no serial order explains them and respects real time";
-constexpr std::string_view kNoSessionOrder =
-    "transactions missed each other's writes, so no serial order explains them and respects their sessions";
-
-constexpr NamedKind kOwnWriteMissedKind = {"own write missed",
-                                           "a transaction did not read its own earlier write"};
-constexpr NamedKind kAgainstRealTime = {
-    "real-time violation", "transactions took effect in another order than the one in which they ran"};
-constexpr NamedKind kAgainstSession = {
-    "session order violation",
-    "transactions took effect in another order than the one in which a session ran them"};
-
-constexpr std::array kRows = {
-    // Transactions: checkers/transactions, checkers/consistency.
-    Row{"lost-update",
-        {"lost update",
-         "a transaction read a key and then updated it, but missed another update in between"}},
-    Row{"g0", {"dirty write", "transactions overwrote each other's uncommitted writes"}},
-    Row{"g0-realtime", kAgainstRealTime},
-    Row{"g0-process", kAgainstSession},
-    Row{"g1a", {"dirty read", "a transaction read a value that an aborted transaction had written"}},
-    Row{"g1b", {"dirty read", "a transaction read an intermediate value of another transaction"}},
-    Row{"dirty-update",
-        {"dirty write", "a transaction updated a value that an aborted transaction had written"}},
-    Row{"g1c", {"circular reads", "transactions read from each other in a cycle"}},
-    Row{"g1c-realtime", kAgainstRealTime},
-    Row{"g1c-process", kAgainstSession},
-    Row{"g-single",
-        {"read skew", "a transaction missed a write, although it saw or overwrote one that was not earlier"}},
-    Row{"g-single-realtime", {"stale read", kMissed}},
-    Row{"g-single-process", {"stale read", kOwnMissed}},
-    Row{"g2-item", {"write skew", "two transactions each read a value that the other one then changed"}},
-    Row{"g2-item-realtime", {kAnomaly, kNoRealTimeOrder}},
-    Row{"g2-item-process", {kAnomaly, kNoSessionOrder}},
-    Row{"g-nonadjacent", {kAnomaly, kNoOrder}},
-    Row{"g-nonadjacent-realtime", {kAnomaly, kNoRealTimeOrder}},
-    Row{"g-nonadjacent-process", {kAnomaly, kNoSessionOrder}},
-    Row{"non-repeatable-read",
-        {"non-repeatable read", "a transaction read a key twice and found two values"}},
-    Row{"fractured-read", {"fractured read", "a transaction saw only some of the writes of another"}},
-    Row{"non-monotonic-view",
-        {"non-monotonic view", "a transaction saw a write of another, and then missed one of its writes"}},
-    Row{"long-fork", {"long fork", "two readers saw two writes in opposite orders"}},
-    Row{"thin-air-read", {"thin-air read", "a read returned a value that no client had written"}},
-    Row{"future-read", {"future read", "a transaction read a value before writing it"}},
-    Row{"internal", {"internal inconsistency", kOwnWrite}},
-    Row{"not-my-own-write", kOwnWriteMissedKind},
-    Row{"not-my-last-write", {"own write missed", "a transaction read its own write after overwriting it"}},
-    Row{"duplicate-elements", {"duplicate write", "an element that was appended once appears twice"}},
-    Row{"incompatible-order",
-        {"diverged reads", "reads of one list disagree about its elements or their order"}},
-    Row{"read-not-your-write", {"own write missed", "a session did not see its own earlier write"}},
-    Row{"non-monotonic-read", {"non-monotonic read", "a session saw a newer value and then an older one"}},
-    // One object: checkers/simple. Their sentences name the elements.
-    Row{"lost", {"lost write", ""}},
-    Row{"lost-write", {"lost write", ""}},
-    Row{"unseen", {"lost write", ""}},
-    Row{"stale", {"stale read", ""}},
-    Row{"duplicated", {"duplicate", ""}},
-    Row{"duplicate", {"duplicate", ""}},
-    Row{"half-done", {"half-done write", ""}},
-    Row{"unexpected", {"thin-air read", ""}},
-    Row{"phantom", {"thin-air read", ""}},
-    Row{"resurrected", {"deleted value back", ""}},
-    Row{"diverged", {"diverged replicas", ""}},
-    Row{"replicas", {"diverged replicas", ""}},
-    Row{"digests-differ", {"diverged replicas", ""}},
-    Row{"wrong-total", {"wrong total", ""}},
-    Row{"wrong-balance", {"wrong balance", ""}},
-    Row{"negative-balance", {"negative balance", ""}},
-    Row{"inconsistent-offsets", {"diverged log", ""}},
-    Row{"precommitted-read", {"dirty read", ""}},
-    // Availability.
-    Row{"recovery-too-long", {"no recovery", ""}},
-    Row{"share-not-recovered", {"partial recovery", ""}},
-    Row{"too-few-served", {"outage", ""}},
-    Row{"kind-not-recovered", {"partial recovery", ""}},
-    Row{"node-not-recovered", {"partial recovery", ""}},
-    Row{"setup-not-recovered", {"partial recovery", ""}},
-    Row{"read-not-recovered", {"partial recovery", ""}},
-    Row{"work-not-recovered", {"stalled work", ""}},
-    Row{"test-not-recovered", {"failed test", ""}},
-    Row{"gap-too-long", {"outage", ""}},
-    Row{"too-few-ok", {"too many failures", ""}},
-    Row{"crashed", {"crash", ""}},
-    Row{"broken-assertion", {"broken assertion", ""}},
-    Row{"requests-dropped", {"dropped requests", ""}},
-    Row{"eviction-blocked", {"blocked eviction", ""}},
-    Row{"change-stuck", {"stuck change", ""}},
-    Row{"forbidden-line", {"forbidden log line", ""}},
-    // The simulator, which looks into the nodes.
-    Row{"leader-completeness", {"lost write", "a leader is missing committed writes", true}},
-    Row{"state-machine-safety", {"diverged replicas", "two nodes applied different commands", true}},
-    Row{"log-matching", {"diverged replicas", "the logs of two nodes contradict each other", true}},
-    Row{"election-safety", {"split brain", "there are two leaders in one term", true}},
-    Row{"durability", {"lost write", "a node lost data that it had reported as durable", true}},
-    Row{"quorum-durability",
-        {"premature commit", "a write was committed before a majority had it on disk", true}},
-    Row{"liveness", {"no recovery", ""}},
-};
-
-const Row* find_row(std::string_view name) {
-  const auto* const row = std::ranges::find(kRows, name, &Row::name);
-  return row == kRows.end() ? nullptr : row;
-}
 
 /// Of a transaction that contradicts itself on this key. A list may have all of the transaction's own
 /// elements and still differ from what it should be, by an element of another transaction.
@@ -136,11 +16,11 @@ NamedKind internal_kind(const Value& steps, const Value& key) {
   std::vector<Value> appended;
   bool was_read = false;
   bool read_again = false;
-  if (steps.as_list() == nullptr) return find_row("internal")->what;
+  if (steps.as_list() == nullptr) return named_kind("internal");
   for (const Value& step : *steps.as_list()) {
     const std::optional<MicroOp> micro = as_micro_op(step);
     if (!micro || *micro->key != key) continue;
-    if (micro->f == "w") return kOwnWriteMissedKind;
+    if (micro->f == "w") return named_kind("not-my-own-write");
     if (micro->f == "append") {
       appended.push_back(*micro->value);
       continue;
@@ -149,26 +29,13 @@ NamedKind internal_kind(const Value& steps, const Value& key) {
     const auto is_read = [&](const Value& own) {
       return list != nullptr && std::ranges::count(*list, own) > 0;
     };
-    if (!std::ranges::all_of(appended, is_read)) return kOwnWriteMissedKind;
+    if (!std::ranges::all_of(appended, is_read)) return named_kind("not-my-own-write");
     read_again = std::exchange(was_read, true);
   }
-  return find_row(read_again ? "non-repeatable-read" : "internal")->what;
+  return named_kind(read_again ? "non-repeatable-read" : "internal");
 }
 
 }  // namespace
-
-NamedKind named_kind(std::string_view name, std::size_t dependencies) {
-  const Row* row = find_row(name);
-  if (row == nullptr) return {};
-  if (dependencies <= 2) return row->what;
-  // These tales are of two transactions. A longer cycle shows less.
-  if (name == "g2-item") return {kAnomaly, kNoOrder};
-  if (name == "g-single-realtime")
-    return {row->what.kind, "a transaction missed a write that real-time order puts before it"};
-  if (name == "g-single-process")
-    return {row->what.kind, "a transaction missed a write that the order of a session puts before it"};
-  return row->what;
-}
 
 NamedKind named_kind(const HistoryTable& history, const Witness& witness) {
   const auto answered = [&](const WitnessStep& step) {

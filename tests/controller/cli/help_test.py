@@ -44,9 +44,16 @@ class Layout(Case):
 
     def test_without_a_command_it_prints_the_help_and_fails(self):
         for words in ([], ["maelstrom"]):
-            self.assertEqual(self.ordeal(*words, codes=[REFUSED]).stdout, self.ordeal(*words, "-h").stdout)
+            self.assertEqual(self.ordeal(*words, codes=[REFUSED]).stdout,
+                             self.ordeal(*words, "--help").stdout)
         for words in (["--bogus"], ["maelstrom", "tset"], ["check"]):
             self.assertEqual(self.ordeal(*words, codes=[REFUSED]).stdout, "")
+
+    def test_the_short_help_fits_on_a_screen(self):
+        for command in HELPS:
+            lines = self.ordeal(*command.split()[1:], "-h").stdout.splitlines()
+            self.assertLessEqual(len(lines), 24, command)
+        self.assertRegex(self.ordeal("run", "-h").stdout, r"(?s)--only NAME .*`ordeal run --help`")
 
     def test_list_without_a_topic_describes_the_topics(self):
         topics = re.findall(r"(?m)^(\S+) {2,}\S+ \S+", self.ordeal("list").stdout)

@@ -1,10 +1,13 @@
 // The table of rounds in the terminal, in JUnit and in the report.
 
 #include "controller/cli/brief_text.h"
+#include "controller/cli/round_lines.h"
 #include "controller/cli/rounds_text.h"
 #include "controller/cli/terminal.h"
 #include "controller/report/report.h"
+#include "controller/report/round_table.h"
 #include "controller/results/command_result.h"
+#include "controller/results/summary.h"
 #include "tests/controller/report/sample_rounds.h"
 #include "workloads/workload.h"
 
@@ -50,8 +53,74 @@ TEST(RoundsOutput, OfHundredsOnlyTheWorstAreShown) {
   std::vector rounds(300, report::sample_rounds().front());
   rounds.back() = report::sample_rounds().back();
   EXPECT_THAT(rounds_text(rounds, 110), HasSubstr("kill <redis>"));
-  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 24);
+  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 14);
   EXPECT_EQ(std::ranges::count(rounds_text(rounds, std::nullopt), '\n'), 304);
+}
+
+TEST(RoundsOutput, OneCauseIsSaidOnce) {
+  std::vector rounds(3, report::sample_rounds().back());
+  for (std::uint32_t i = 0; i < rounds.size(); ++i) rounds[i].number = i + 1;
+  EXPECT_THAT(rounds_text(rounds, 110), HasSubstr("3 failed\n  rounds 1, 2, 3: nobody was served"));
+}
+
+TEST(RoundsOutput, ALineCallsNoWriteWrongBeforeTheVerdict) {
+  report::RoundResult round = report::sample_rounds().front();
+  round.name = "pause db";
+  round.exits.clear();
+  round.anomalies = {{"lost", 3, true, true, 1, 1}};
+  EXPECT_THAT(
+      round_line(round, seconds(170)),
+      ::testing::MatchesRegex("round 1 +pause db +99% served +recovered in 0.4 s +3 min left +3 writes "
+                              "not settled"));
+}
+
+TEST(RoundsOutput, TheCommandForARoundKeepsWhatWasTypedButForTheChoiceAndTheFiles) {
+  report::RunInfo info;
+  info.command = {"./ordeal", "run", "--skip", "long *", "--system", "my shop", "--junit=a.xml", "--json"};
+  report::RoundResult round;
+  round.name = "kill it's";
+  EXPECT_EQ(report::replay_command(info, round), R"(ordeal run --system 'my shop' --only 'kill it'\''s')");
+}
+
+TEST(RoundsOutput, MarkupStaysTextInTheSummaryAndTheReport) {
+  const std::string markup = "<b>|[a](http://b) `c` *d* @e\n# f";
+  report::ReportInput input;
+  input.info.name = markup;
+  input.info.command = {"ordeal", "run"};
+  input.info.system_folder = "/shop";
+  input.rounds = report::sample_rounds();
+  input.rounds[0] = input.rounds[2];
+  for (report::RoundAnomaly& anomaly : input.rounds[0].anomalies) anomaly.known = markup;
+  input.rounds[2].fault = input.rounds[2].name = input.rounds[2].why = markup;
+  report::VerdictRecord verdict = report::make_verdict(input);
+  verdict.headline.text = markup;
+  std::string summary =
+      report::results_markdown("run", 1, {{{report::result_of(input.info, verdict, ""), {}}}, {markup}});
+  EXPECT_THAT(summary, HasSubstr("| known |"));
+  // Inside the fence nothing is markup, and no line of it can close the fence.
+  const std::size_t fence = summary.find("```sh\nordeal run --only '<b>|");
+  ASSERT_NE(fence, std::string::npos) << summary;
+  EXPECT_EQ(summary.substr(summary.find('\n', fence + 6), 5), "\n```\n");
+  summary.erase(fence, summary.find("\n```\n", fence) + 5 - fence);
+  for (const char* part : {"<b>", ">|", "[a]", "http:", "`c`", "*d*", "@e", "\n# f"})
+    EXPECT_THAT(summary, Not(HasSubstr(part)));
+  EXPECT_THAT(report::render_report(input).value(), Not(HasSubstr("<b>|")));
+  EXPECT_THAT(report::render_report_so_far(input, "").value(), Not(HasSubstr("<b>|")));
+}
+
+TEST(RoundsOutput, JunitCanFollowARoundByItsName) {
+  report::VerdictRecord verdict;
+  verdict.rounds = report::sample_rounds();
+  verdict.rounds[0].name = verdict.rounds[2].name = "kill db";
+  verdict.rounds[1].name = "cut";
+  const auto junit = [&] {
+    return report::results_junit("run", 2, {{{report::result_of({.name = "shop"}, verdict, ""), seconds(1)}}},
+                                 true);
+  };
+  EXPECT_THAT(junit(), HasSubstr(R"(tests="3" failures="1")"));
+  EXPECT_THAT(junit(), HasSubstr(R"(name="shop: kill db")"));
+  for (report::RoundAnomaly& anomaly : verdict.rounds[2].anomalies) anomaly.known = "later";
+  EXPECT_THAT(junit(), HasSubstr(R"(<skipped message="known: later">)"));
 }
 
 TEST(RoundsOutput, JunitHasACaseForEachRound) {

@@ -103,6 +103,7 @@ class FakeCluster {
     for (const CallId call : output.cancels) open_.erase(call);
     ran_.history.insert(ran_.history.end(), output.history.begin(), output.history.end());
     ran_.notes.insert(ran_.notes.end(), output.notes.begin(), output.notes.end());
+    ran_.notes.insert(ran_.notes.end(), output.steps.begin(), output.steps.end());
     for (const Call& call : output.calls) take_call(call);
     for (const EnvironmentRequest& request : output.environment) take_request(request);
     ran_.open_calls_max = std::max(ran_.open_calls_max, open_.size());

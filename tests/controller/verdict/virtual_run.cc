@@ -129,6 +129,7 @@ class VirtualDriver {
     auto checkers = make_checkers(loop_.workload(), plan);
     report::ReportInput input;
     input.info.nodes = plan.nodes;
+    input.info.known = plan.system.known;
     if (uses_commands(plan)) input.info.node_names = plan.system.node_names;
     input.history = std::move(history_);
     for (const auto& checker : checkers) input.findings.push_back(checker->check(input.history, Budget()));

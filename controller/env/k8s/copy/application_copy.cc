@@ -90,6 +90,19 @@ class ApplicationCopy final : public SupervisedPods {
   }
 
   /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
+  [[nodiscard]] std::vector<std::string> shell_command(NodeId node) const override {
+    const Member& member = members_.at(node.value() - 1);
+    std::vector<std::string> words = {"kubectl",
+                                      "exec",
+                                      "-it",
+                                      member.pod,
+                                      "--container=" + member.container,
+                                      "--namespace=" + api_.access().name_space};
+    std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
+    words.insert(words.end(), {"--", "sh"});
+    return words;
+  }
+
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
     std::vector<std::string> words = {"sh",

@@ -1,0 +1,131 @@
+// What a team does with an invalid run, against model shops: play a round alone, stop at it, and accept it.
+
+#include "controller/campaign/finish.h"
+#include "controller/plan/round_choice.h"
+#include "controller/report/round_table.h"
+#include "tests/controller/verdict/model_shop.h"
+#include "tests/controller/verdict/virtual_run.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace ordeal::testing {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+/// It kills each component once, the database last.
+ShopScenario shop_in_rounds(Trait trait, std::vector<KnownSymptom> known = {}) {
+  ShopScenario scenario = draw_shop(Trait::kGivesUp, 1);
+  scenario.trait = trait;
+  scenario.plan.time_limit = seconds(200);
+  scenario.plan.random_faults->outage = Duration();
+  scenario.plan.random_faults->overtime = false;
+  scenario.plan.system.known = std::move(known);
+  return scenario;
+}
+
+report::VerdictRecord verdict_of_shop(const ShopScenario& scenario) {
+  ModelShop shop(scenario);
+  ModelShop fresh(scenario);
+  const campaign::RunResult run = run_model(scenario, 1, shop, &fresh);
+  // As `ordeal check` does.
+  verdict::Evidence stored;
+  stored.info = run.info;
+  stored.stored = {.record = run.verdict};
+  EXPECT_EQ(verdict::decide(&scenario.plan, run.history, stored).without_known, run.verdict.without_known);
+  return run.verdict;
+}
+
+std::vector<std::string> names_of_rounds(const report::VerdictRecord& record) {
+  std::vector<std::string> names;
+  names.reserve(record.rounds.size());
+  for (const report::RoundResult& round : record.rounds) names.push_back(round.name);
+  return names;
+}
+
+TEST(RoundChoice, EachRoundCanBePlayedAloneByItsName) {
+  ShopScenario whole = draw_shop(Trait::kBacksOff, 1);
+  whole.plan.time_limit = seconds(200);
+  whole.plan.random_faults->kinds = {"kill", "pause"};
+  const std::vector<std::string> names = names_of_rounds(verdict_of_shop(whole));
+  EXPECT_EQ(names.size(), 7);
+  for (const std::string& name : names) {
+    ShopScenario alone = whole;
+    ASSERT_TRUE(choose_rounds({name}, {}, alone.plan).ok()) << name;
+    const report::VerdictRecord record = verdict_of_shop(alone);
+    EXPECT_THAT(names_of_rounds(record), ElementsAre(name));
+    EXPECT_EQ(record.exit_code, 0) << name;
+  }
+}
+
+TEST(RoundChoice, AConnectionThatTheRunDoesNotSeeMakesItVacuous) {
+  ShopScenario scenario = draw_shop(Trait::kBacksOff, 1);
+  ASSERT_TRUE(choose_rounds({"kill db", "long kill web"}, {}, scenario.plan).ok());
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  ASSERT_EQ(record.verdict, report::RunVerdict::kVacuous);
+  EXPECT_THAT(record.vacuous.front().text, HasSubstr("'long kill web' matches no round"));
+}
+
+TEST(Inspection, TheLoadEndsWithTheFirstRoundThatLosesAWrite) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs);
+  scenario.plan.random_faults->outage = seconds(40);
+  EXPECT_EQ(verdict_of_shop(scenario).rounds.size(), 4);
+  scenario.plan.is_inspected = scenario.plan.stop_at_violation = true;
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  EXPECT_EQ(record.rounds.back().name, "kill db");
+  EXPECT_EQ(record.rounds.back().outcome, report::RoundOutcome::kFailed);
+  scenario.trait = Trait::kPlain;
+  EXPECT_EQ(verdict_of_shop(scenario).rounds.size(), 4);
+}
+
+TEST(Known, AnAcceptedSymptomStaysInvalidAndSetsNoExitCode) {
+  for (const auto& [trait, symptom] :
+       {std::pair(Trait::kLosesJobs, "half-done write"), std::pair(Trait::kReplaysAll, "duplicate"),
+        std::pair(Trait::kLoginsStayDown, "partial recovery"),
+        std::pair(Trait::kWorkerStops, "stalled work")}) {
+    const report::VerdictRecord record =
+        verdict_of_shop(shop_in_rounds(trait, {{"kill d*", symptom, "later"}}));
+    EXPECT_EQ(record.verdict, report::RunVerdict::kInvalid) << symptom;
+    EXPECT_EQ(record.exit_code, 0) << symptom << ": " << record.headline.text;
+    EXPECT_EQ(report::round_cell(record.rounds.back(), "result"), "known") << symptom;
+  }
+}
+
+TEST(Known, AnotherRoundOrSymptomIsNotAccepted) {
+  for (const KnownSymptom& known :
+       {KnownSymptom{"kill web", "half-done write", "later"}, KnownSymptom{"kill db", "duplicate", "later"}})
+    EXPECT_EQ(verdict_of_shop(shop_in_rounds(Trait::kLosesJobs, {known})).exit_code, 1) << known.round;
+}
+
+TEST(Known, TheHeadlineTellsTheNewSymptomBesideAKnownOne) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs, {{"kill db", "half-done write", "later"}});
+  scenario.plan.random_faults->outage = seconds(40);
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  EXPECT_EQ(record.exit_code, 1);
+  EXPECT_THAT(record.headline.text, HasSubstr("round 4 (long kill db)"));
+  EXPECT_EQ(report::first_failures(record.rounds).size(), 1);
+}
+
+TEST(Known, TheRestOfTheRunMustBeValid) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs, {{"*", "half-done write", "later"}});
+  scenario.plan.expect_operations = 1'000'000;
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  EXPECT_EQ(record.verdict, report::RunVerdict::kInvalid);
+  EXPECT_EQ(record.exit_code, 2);
+  EXPECT_EQ(record.vacuous.at(0).code, VacuousReason::kTooFewOperations);
+}
+
+TEST(Known, AnOutageThatEndsTheLoadLeavesTheOtherRoundsUnproven) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLoginsStayDown, {{"kill db", "partial recovery", "later"}});
+  scenario.plan.system.is_attached = true;
+  EXPECT_EQ(verdict_of_shop(scenario).exit_code, 2);
+}
+
+}  // namespace
+}  // namespace ordeal::testing
