@@ -110,6 +110,10 @@ void ProgramClient::invoke(Now now, Rng& rng, const Invoke& input, ClientOutput&
       std::max(input.timeout_min, input.attempt ? input.attempt->timeout : options_.operation_timeout);
   const std::uint32_t attempts_max = options_.retry && !input.attempt ? std::max(2U, options_.nodes) : 1;
   if (input.examiner != 0) options_.program = fmt::format("examiner-{}", input.examiner);
+  if (input.examiner != 0 && op.f == kRunCheck) {
+    options_.program = kCheckProgram;
+    options_.verbatim = true;
+  }
   open_ = Operation{op, node, {}, {}, now.monotonic + timeout, attempts_max};
   send(now, output);
 }

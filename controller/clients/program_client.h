@@ -13,6 +13,10 @@ namespace ordeal {
 
 /// The method of a request that is a line for the program of this client, not HTTP.
 inline constexpr const char* kProgramLine = "LINE";
+/// The examiner's request for the command `check`. A program of Ordeal's own answers it, whichever client the
+/// system has.
+inline constexpr const char* kRunCheck = "run-check";
+inline constexpr const char* kCheckProgram = "command-check";
 
 struct ProgramClientOptions {
   std::string program;      ///< who carries the lines keeps a program for each name

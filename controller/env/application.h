@@ -46,6 +46,15 @@ struct Rendering {
   std::optional<std::vector<std::string>> cluster = {};
 };
 
+/// A component of a copy that is starting.
+struct StartingComponent {
+  std::vector<std::string> exec = {};  ///< as Cluster::exec_prefix. Empty: its container does not run yet
+  bool is_settled = false;             ///< the whole copy is up, or one of its programs has exited
+  std::string exit = {};               ///< of the first program that has ended for good. Empty: none has
+};
+/// Lets the start go on for a moment, and looks at a component. An error ends the start.
+using TendStart = std::function<Result<StartingComponent>(const std::string& component)>;
+
 struct Application {
   std::string environment;  ///< the name of the Place that can start it
   std::vector<Component> components;
@@ -62,6 +71,8 @@ struct Application {
   std::function<Result<Application>(const Rendering& rendering)> render = nullptr;
   /// Not empty: each run uses this namespace, which somebody else has made, and empties it afterwards.
   std::string lent_namespace = {};
+  /// Runs the system's `prepare` commands. Until it returns, a program may exit. Null: there are none.
+  std::function<Status(const TendStart& tend)> prepare = nullptr;
 
   /// The nodes, n1 first.
   [[nodiscard]] std::vector<Replica> replicas() const;
@@ -75,6 +86,9 @@ inline constexpr const char* kApplicationVariable = "ORDEAL_SHARD_APPLICATION";
 
 /// For the copy to become healthy, unless the system declares a longer time.
 inline constexpr Duration kApplicationStartLimit = seconds(180);
+
+/// In each container of a copy.
+inline constexpr const char* kSupervisorInCopy = "/ordeal/bin/ordeal-supervisor";
 
 /// How a container's own program runs under the supervisor.
 struct Supervised {

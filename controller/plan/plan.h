@@ -114,6 +114,8 @@ struct SystemPlan {
   std::vector<std::string> permanent_faults = {};
   /// It generates the plan's workload itself, although a built-in one has that name. By system.yaml.
   bool replaces_workload = false;
+  /// It has an invariant, the command `check`. By system.yaml.
+  bool has_check = false;
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 

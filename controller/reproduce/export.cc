@@ -333,9 +333,9 @@ class Exporter {
     }
     for (const auto& [name, value] : run_.plan.system.options)
       redactor.learn_credentials(fmt::format("{}='{}' {}", name, value, value));
-    if (system_ && system_->commands) {
-      for (const auto& [name, line] : system_->commands->lines)
-        redactor.learn_credentials(fmt::to_string(fmt::join(line, " ")));
+    if (system_) {
+      for (const auto& [name, command] : system_->all_commands())
+        redactor.learn_credentials(fmt::to_string(fmt::join(command.words, " ")));
     }
     return redactor;
   }

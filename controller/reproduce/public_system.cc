@@ -215,15 +215,23 @@ std::set<std::string> options_of_commands(Value system) {
   return names;
 }
 
+/// It keeps its component. Of several commands, the first stands for all.
+static Value without_command(const Value& command) {
+  const Value::List* list = command.as_list();
+  const Value* component = (list == nullptr || list->empty() ? command : list->front()).find("in");
+  const Value blank = "SUPPLY-THIS-COMMAND";
+  return component == nullptr ? blank : Value::Map{{"in", *component}, {"run", blank}};
+}
+
 std::string print_without_commands(Value system) {
   Value::Map& keys = *system.as_map();
   for (const std::string& name : options_of_commands(system)) (*keys["options"].as_map())[name] = kRedacted;
   if (Value::Map* commands = keys.contains("commands") ? keys["commands"].as_map() : nullptr) {
     const Value::Map all = std::exchange(*commands, {});
-    for (const char* name : {"setup", "write", "read", "test"}) {
-      if (all.contains(name)) (*commands)[name] = "SUPPLY-THIS-COMMAND";
+    for (const char* name : {"prepare", "setup", "write", "read", "test", "check"}) {
+      if (all.contains(name)) (*commands)[name] = without_command(all.at(name));
     }
-    for (const char* name : {"footprint", "ignore", "atomic"}) {
+    for (const char* name : {"footprint", "values", "ignore", "atomic"}) {
       if (all.contains(name)) (*commands)[name] = all.at(name);
     }
   }

@@ -14,6 +14,8 @@ inline constexpr const char* kWriteCommand = "write";
 inline constexpr const char* kTestCommand = "test";
 inline constexpr const char* kFootprintsChecker = "footprints";
 inline constexpr const char* kTestChecker = "test-command";
+inline constexpr const char* kCheckCommand = "check";
+inline constexpr const char* kInvariantChecker = "invariant";
 
 // Further requests. A write without a value gets a mark that nobody counts.
 inline constexpr const char* kSetUpAgain = "setup-again";
@@ -30,11 +32,29 @@ inline constexpr std::string_view kWorkStalled = "work-stalled";
 inline constexpr std::string_view kTestRun = "test-run";
 inline constexpr std::string_view kCommandRun = "command-run";
 inline constexpr std::string_view kErrorReplies = "error-replies";
+inline constexpr std::string_view kCheckRun = "check-run";
+inline constexpr std::string_view kDifferences = "differences";
 inline constexpr std::string_view kControlEnded = "control-ended";
 inline constexpr std::string_view kControlResult = "control";
 
 /// The place that stands for the output of `read`.
 inline constexpr const char* kReadPlace = "read";
+
+/// In a round's anomalies, although it does not fail the round.
+inline constexpr const char* kDiffers = "differs";
+// Values of a column, beside its own texts.
+inline constexpr const char* kNull = "null";
+inline constexpr const char* kNotNull = "not null";
+/// Stands between the values of a write's rows, if they have several.
+inline constexpr const char* kValueSeparator = " | ";
+
+// Kinds of places, in a count. In any other place, a wrong count is a violation.
+/// It may be a cache, so a wrong count only differs.
+inline constexpr const char* kSoftPlace = "soft";
+/// Its rows leave by design, so they are not counted.
+inline constexpr const char* kExpiringPlace = "expiring";
+/// It may be a log, so a further row only differs. That is so unless all places are of this kind.
+inline constexpr const char* kLenientPlace = "lenient";
 
 /// A mark is a prefix of the run, and then the write's number from 1 on, with this many digits.
 inline constexpr std::size_t kMarkDigits = 7;

@@ -39,6 +39,9 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] virtual bool holds_load(MonotonicTime /*now*/) const { return false; }
   /// After the final recovery. True: it is over.
   [[nodiscard]] virtual bool run_final(MonotonicTime now) = 0;
+  /// While this is set, no further request begins.
+  void set_resting(bool rests) { rests_ = rests; }
+  [[nodiscard]] bool is_idle() const { return own_.is_idle(); }
   void stop(RunOutput& output) { own_.abandon(output); }
 
  protected:
@@ -52,7 +55,7 @@ class CommandWatch : protected ExaminerPart {
   void ask(std::string_view f, Value value, Duration timeout, Now now, RunOutput& output);
   void ask_at(NodeId node, Op request, Duration timeout, Now now, RunOutput& output);
   /// One request is open at a time, and `rest_until_` has passed.
-  [[nodiscard]] bool may_ask(MonotonicTime now) const { return !is_asking_ && now >= rest_until_; }
+  [[nodiscard]] bool may_ask(MonotonicTime now) const { return !is_asking_ && !rests_ && now >= rest_until_; }
   /// Whether `setup` has succeeded since the latest heal, or has had its time.
   [[nodiscard]] bool is_set_up() const { return !is_fault_active_ && !setups_.is_open(); }
   /// No fault has been active from this time on.
@@ -92,6 +95,7 @@ class CommandWatch : protected ExaminerPart {
   ExaminerClients own_;
   std::size_t turn_ = 0;
   bool is_asking_ = false;
+  bool rests_ = false;
   bool is_fault_active_ = false;
   bool has_given_up_ = false;
   bool has_setup_ = true;
@@ -104,8 +108,10 @@ class CommandWatch : protected ExaminerPart {
   std::optional<Duration> setup_length_;  ///< in the baseline
 };
 
+/// `connections`: those between the components, as the run learns them.
 [[nodiscard]] std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool,
-                                                             Recorder& recorder, FaultRunner& faults);
+                                                             Recorder& recorder, FaultRunner& faults,
+                                                             const Dependencies& connections);
 [[nodiscard]] std::unique_ptr<CommandWatch> make_test_runs(const ExaminerPart& part, ClientPool& pool,
                                                            Recorder& recorder);
 

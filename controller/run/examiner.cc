@@ -42,10 +42,12 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       disk_restarts_(part_, faults, recorder),
       quiescence_(part_),
       backlog_(plan, recorder),
-      round_reads_(part_, rng.split("round-reads")) {
+      round_reads_(part_, rng.split("round-reads")),
+      invariant_(part_, pool, recorder) {
   if (uses_commands(plan))
-    commands_ = counts_marks(plan) ? make_mark_counts(part_, pool, recorder, faults)
-                                   : make_test_runs(part_, pool, recorder);
+    commands_ = counts_marks(plan)
+                    ? make_mark_counts(part_, pool, recorder, faults, health_.learned().connections)
+                    : make_test_runs(part_, pool, recorder);
 }
 
 void Examiner::enter(Stage next) {
@@ -93,6 +95,7 @@ void Examiner::recorded(const Op& event) {
 }
 
 void Examiner::ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output) {
+  if (invariant_.owns(ended.slot)) return invariant_.ended(std::move(ended));
   if (!clients_.owns(ended.slot)) return commands_->ended(std::move(ended));
   clients_.ended(std::move(ended));
   take_replies(now, output);
@@ -175,7 +178,8 @@ bool Examiner::run_baseline(Now now, RunOutput& output) {
   if (!in_charge_) return true;
   const bool is_known = health_.run_starting(now.monotonic, output) &&
                         (!commands_ || commands_->run_starting(now, output)) &&
-                        quiescence_.run_starting(now, output) && baseline_.run_starting(now, output);
+                        quiescence_.run_starting(now, output) && baseline_.run_starting(now, output) &&
+                        (has_given_up() || invariant_.run_starting(now, output));
   take_replies(now.monotonic, output);
   return is_known;
 }
@@ -185,6 +189,7 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (!in_charge_ || stage_ == Stage::kDone) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
   if (commands_ && stage_ <= Stage::kRecovery) commands_->watch(now, no_fault, output);
+  if (plan_.system.has_check && stage_ <= Stage::kRecovery) watch_invariant(now, no_fault, output);
   if (stage_ == Stage::kLoad ? !no_fault : faults_.is_restarting()) {
     baseline_.conclude(now.monotonic, output);
     nodes_.fault_active();
@@ -194,7 +199,7 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (stage_ != Stage::kLoad) return;
   recovery_.follow_faults(!no_fault, now.monotonic, output);
   recovery_.run_due(now, output);
-  visits_.send_due(now, output);
+  if (!invariant_.holds_load()) visits_.send_due(now, output);
   round_reads_.send_due(now, output);
   for (const NodeId node : nodes_.entries()) {
     // Its excuse ends with its first answer, for which the load may never ask.
@@ -203,6 +208,16 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
     clients_.send({workload_.probe(), node, ExaminerClients::Purpose::kProbe, kServesSoon / 2}, now, output);
   }
   take_replies(now.monotonic, output);
+}
+
+void Examiner::watch_invariant(Now now, bool no_fault, RunOutput& output) {
+  const bool in_rounds = plan_.random_faults && plan_.random_faults->in_rounds;
+  if (!in_rounds && no_fault && stage_ == Stage::kLoad && invariant_.is_due() && serves_as_before() &&
+      (!commands_ || commands_->progress() != CommandWatch::Progress::kOpen))
+    invariant_.run_after_heal(now.monotonic);
+  const bool is_idle = load_sent_.empty() && clients_.is_idle() && (!commands_ || commands_->is_idle());
+  invariant_.watch(now, no_fault, is_idle, output);
+  if (commands_) commands_->set_resting(invariant_.holds_load());
 }
 
 bool Examiner::nodes_are_back() const {
@@ -220,6 +235,7 @@ bool Examiner::serves_as_before() const {
 
 CommandWatch::Progress Examiner::judge_round() const {
   using Progress = CommandWatch::Progress;
+  if (invariant_.holds_load()) return Progress::kOpen;
   if (commands_)
     return counts_marks(plan_) && judges_written_rounds(plan_) ? commands_->progress() : Progress::kSettled;
   if (!round_reads_.is_over()) return Progress::kOpen;
@@ -312,7 +328,8 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
   if (share_.is_doubtful()) return share_.has_failed() ? RoundRecovery::kFailed : RoundRecovery::kUnproven;
   if (!std::exchange(health_asked_, true)) probe_health(at, output);
   if (health_.is_probing() || !serves) return RoundRecovery::kOpen;
-  return health_.last_probe_failed() ? RoundRecovery::kFailed : RoundRecovery::kRecovered;
+  if (health_.last_probe_failed()) return RoundRecovery::kFailed;
+  return invariant_.run_after_heal(at) ? RoundRecovery::kRecovered : RoundRecovery::kOpen;
 }
 
 void Examiner::load_ended(MonotonicTime now, RunOutput& output) {
@@ -371,6 +388,7 @@ bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) 
   if (stage_ == Stage::kRecovery) {
     if (recovery_.recovered() && !quiescence_.run_due(now, output)) return false;
     if (recovery_.recovered() && commands_ && !commands_->run_final(now.monotonic)) return false;
+    if (recovery_.recovered() && !invariant_.run_final(now.monotonic)) return false;
     enter(Stage::kFinalReads);
     thorough_ = thorough_ && recovery_.recovered() && tally_.blames().empty();
     recovery_.begin_final_reads(now.monotonic, output);
@@ -410,6 +428,7 @@ void Examiner::stop(MonotonicTime now, RunOutput& output) {
   enter(Stage::kDone);
   clients_.abandon(output);
   if (commands_) commands_->stop(output);
+  invariant_.stop(output);
   recovery_.stop(now, output);
   health_.stop(now, output);
 }

@@ -8,6 +8,7 @@
 #include "controller/run/damage_reads.h"
 #include "controller/run/disk_restarts.h"
 #include "controller/run/health_watch.h"
+#include "controller/run/invariant_watch.h"
 #include "controller/run/quiescence.h"
 #include "controller/run/read_back.h"
 #include "controller/run/recovery.h"
@@ -41,7 +42,7 @@ class Examiner {
   void load_completed(Op invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void recorded(const Op& event);
   [[nodiscard]] bool owns(ClientPool::Slot slot) const {
-    return clients_.owns(slot) || (commands_ && commands_->owns(slot));
+    return clients_.owns(slot) || invariant_.owns(slot) || (commands_ && commands_->owns(slot));
   }
   void ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output);
 
@@ -51,7 +52,9 @@ class Examiner {
   /// Follows `run_starting`. True: it is known how the system behaves without a fault.
   [[nodiscard]] bool run_baseline(Now now, RunOutput& output);
   /// The baseline has shown that a load would prove nothing.
-  [[nodiscard]] bool has_given_up() const { return commands_ && commands_->has_given_up(); }
+  [[nodiscard]] bool has_given_up() const {
+    return invariant_.has_given_up() || (commands_ && commands_->has_given_up());
+  }
   /// What a node last said in place of an answer before the load; empty: nothing.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
@@ -74,7 +77,7 @@ class Examiner {
   [[nodiscard]] CommandWatch::Progress judge_round() const;
   /// The load has to wait.
   [[nodiscard]] bool asks_alone(MonotonicTime now) const {
-    return share_.asks_alone(now) || (commands_ && commands_->holds_load(now));
+    return share_.asks_alone(now) || invariant_.holds_load() || (commands_ && commands_->holds_load(now));
   }
   [[nodiscard]] bool nears_accusation(MonotonicTime now) const {
     return recovery_.longest_probe(now) > plan_.expect_recovery / 4;
@@ -114,6 +117,7 @@ class Examiner {
   };
 
   void enter(Stage next);
+  void watch_invariant(Now now, bool no_fault, RunOutput& output);
   [[nodiscard]] bool run_last_requests(Now now, bool changes_open, RunOutput& output);
   [[nodiscard]] bool run_reads(Now now, bool changes_open, RunOutput& output);
   [[nodiscard]] bool nodes_are_back() const;
@@ -144,6 +148,7 @@ class Examiner {
   Quiescence quiescence_;
   Backlog backlog_;
   RoundReads round_reads_;
+  InvariantWatch invariant_;
   std::unique_ptr<CommandWatch> commands_;  ///< null: the system has no `commands`
 
   Stage stage_ = Stage::kStarting;

@@ -445,7 +445,7 @@ class MarkCounts final : public CommandWatch {
 }  // namespace
 
 std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder,
-                                               FaultRunner& faults) {
+                                               FaultRunner& faults, const Dependencies& /*connections*/) {
   return std::make_unique<MarkCounts>(part, pool, recorder, faults);
 }
 

@@ -188,6 +188,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
   std::vector<TimedAnomaly> all;
   if (finding.checker == "availability") time_outages(facts, all);
   if (finding.checker == kFootprintsChecker) all = time_wrong_writes(facts.history);
+  if (finding.checker == kInvariantChecker) all = time_broken_invariant(facts.history);
   if (finding.checker == kAssertionsChecker) time_breaches(finding, all);
   const auto is_counted = [&](const std::string& code) {
     return std::ranges::any_of(all,

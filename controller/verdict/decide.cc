@@ -98,6 +98,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   }
   if (facts) {
     judge_commands(*facts, decision);
+    judge_invariant(*facts, decision);
     judge_changes(*facts, decision);
     judge_placement(*facts, decision);
     judge_platform_ends(*facts, decision);

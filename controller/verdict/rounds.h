@@ -98,6 +98,11 @@ void explain_undecided_commands(Decision& decision);
 [[nodiscard]] Duration marks_checked_until(const HistoryTable& history, const Decision& decision);
 [[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);
 
+// invariant.cc
+/// Adds the finding about the command `check`, if the run has used it.
+void judge_invariant(const RoundFacts& facts, Decision& decision);
+[[nodiscard]] std::vector<TimedAnomaly> time_broken_invariant(const HistoryTable& history);
+
 // round_names.cc
 /// Such as "kill db" or "partition isolate-one leader". It does not depend on the seed.
 [[nodiscard]] std::string round_name(const RoundFacts& facts, const report::RoundResult& round);

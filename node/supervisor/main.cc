@@ -1,6 +1,7 @@
 // ordeal-supervisor: runs one node of any system. Static, so that it works in an image that has no shell.
 
 #include "node/supervisor/assertion_relay.h"
+#include "node/supervisor/command.h"
 #include "node/supervisor/container.h"
 #include "node/supervisor/orders.h"
 #include "node/supervisor/pid_note.h"
@@ -28,6 +29,7 @@ constexpr const char* kUsage =
     "With only --orders FILE, execute the command that `ordeal run` wrote for a pod.\n"
     "With --container PID-FILE SETTING... -- COMMAND..., supervise the program of a container.\n"
     "With --pre-stop PID-FILE COMMAND..., run a container's preStop command, which may end its program.\n"
+    "With --command SECONDS COMMAND..., run a command until its time or this program's input ends.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
 int refuse(const std::string& why, const char* usage = "") {
@@ -79,6 +81,9 @@ int main(int argc, char** argv) {
     std::perror(argv[3]);
     return kBadArguments;
   }
+  if (argc > 3 && std::string(argv[1]) == "--command")
+    return ordeal::supervisor::run_command(static_cast<unsigned>(std::strtoul(argv[2], nullptr, 10)),
+                                           argv + 3);
   if (argc == 2 && std::string(argv[1]) == "--read-entrypoints")
     return refuse(ordeal::supervisor::read_entrypoints());
   if (argc == 3 && std::string(argv[1]) == "--orders")

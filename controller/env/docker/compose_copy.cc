@@ -95,6 +95,7 @@ class ComposeCopy final : public Cluster {
     if (done.ok()) done = add_members(*subnet);
     events_.emplace(engine_, fmt::format(R"({{"event":["die"],"label":["{}={}"]}})", kRunLabel, run_));
     if (done.ok()) done = create_containers();
+    if (done.ok() && application_.prepare) done = prepare();
     return done.ok() ? start_in_order() : done;
   }
 
@@ -419,6 +420,38 @@ class ComposeCopy final : public Cluster {
           late->health.empty() ? "" : fmt::format(" ({})", terminal_text(late->health)), log_end(*late)));
     }
     return {};
+  }
+
+  /// A program that ends meanwhile may have lacked what the commands make, so it is started again.
+  Status prepare() {
+    std::map<NodeId, std::string> ended;
+    const Status done = application_.prepare([&](const std::string& name) -> Result<StartingComponent> {
+      for (Member& member : members_) {
+        if (Status advanced = advance(member); !advanced.ok()) return advanced.error();
+      }
+      poll();
+      std::erase_if(deaths_, [&](const Death& death) {
+        return death.replica && (ended.emplace(death.node, death.reason), true);
+      });
+      if (!deaths_.empty() || interrupts() > 0) return check_alive().error();
+      keep_agents_alive();
+      const Member& member =
+          *std::ranges::find(members_, name, [](const Member& each) { return each.component->name; });
+      const bool is_up =
+          std::ranges::all_of(members_, [](const Member& each) { return each.stage >= Stage::kHealthy; });
+      return StartingComponent{
+          member.stage == Stage::kCreated ? std::vector<std::string>() : exec_prefix(member.site.self.node),
+          is_up || !ended.empty() || !restarts_.empty(), ended.empty() ? "" : ended.begin()->second};
+    });
+    for (const auto& [node, reason] : done.ok() ? ended : decltype(ended)()) {
+      Member& member = members_.at(node.value() - 1);
+      member.stage = Stage::kRunning;
+      member.started = os::monotonic_now();
+      if (Status sent = tell_container(engine_, member.container, "kill?signal=USR1"); !sent.ok())
+        return sent;
+    }
+    restarts_.clear();
+    return done;
   }
 
   void keep_agents_alive() const {

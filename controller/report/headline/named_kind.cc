@@ -85,6 +85,7 @@ constexpr std::array kRows = {
     Row{"duplicated", {"duplicate", ""}},
     Row{"duplicate", {"duplicate", ""}},
     Row{"half-done", {"half-done write", ""}},
+    Row{"broken-invariant", {"broken invariant", ""}},
     Row{"unexpected", {"thin-air read", ""}},
     Row{"phantom", {"thin-air read", ""}},
     Row{"resurrected", {"deleted value back", ""}},

@@ -6,6 +6,7 @@
 #include "common/duration.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/clients/program_client.h"
 #include "controller/run/command_terms.h"
 #include "controller/systems/commands/command_shell.h"
 #include "controller/systems/commands/databases.h"
@@ -45,6 +46,7 @@ constexpr std::chrono::milliseconds kReadPauseMin(25);
 constexpr std::chrono::milliseconds kReadPauseMax(800);
 constexpr std::size_t kTestOutputBytesMax = 8000;
 constexpr std::size_t kReplyBytesMax = 2000;
+constexpr std::size_t kWitnessBytesMax = 2000;
 /// The first `setup` ends this much before Ordeal's own wait, so that its message is the one that counts.
 constexpr Duration kBeforeStartLimit = milliseconds(800);
 
@@ -104,11 +106,14 @@ class CommandClient {
   CommandClient(std::string file, Settings settings)
       : file_(std::move(file)),
         settings_(std::move(settings)),
-        databases_(DatabaseAccess(take_environment(), settings_.scratch)) {}
+        databases_(DatabaseAccess(environment_, settings_.scratch)) {}
 
   Value::Map answer(const Value& request) {
     const std::string f = detail_text(request, "f");
-    const CommandShell shell(settings_, request);
+    // A container may have been replaced. Ignored: a command there then fails, and says so.
+    if (Result<Settings> latest = settings_.containers.empty() ? Error() : read_settings(file_); latest.ok())
+      settings_ = *std::move(latest);
+    const CommandShell shell(settings_, request, environment_);
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
     if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline));
@@ -116,6 +121,7 @@ class CommandClient {
       const Result<CommandResult> tried = read_absent(shell, request.member("value"), deadline);
       return outcome_of(tried.ok() ? "" : tried.error().message);
     }
+    if (f == kRunCheck) return check(shell, deadline);
     if (f == kReach) return outcome_of(reach(request, deadline));
     if (f == kSetUpAgain && shell.has("setup")) return outcome_of(shell.run("setup", "", deadline).error());
     if (f == kCountMarks) return count(shell, request.find("value"), deadline);
@@ -128,11 +134,25 @@ class CommandClient {
   }
 
  private:
+  [[nodiscard]] Value::Map check(const CommandShell& shell, MonotonicTime deadline) const {
+    const Command& command = settings_.commands.at(kCheckCommand);
+    const CommandResult result = shell.run(kCheckCommand, "", deadline);
+    std::string_view output = result.batch.output;
+    output.remove_suffix(output.size() - (output.find_last_not_of(" \t\r\n") + 1));
+    Value::Map value{
+        {"name", command_name(kCheckCommand, command)},
+        {"error", result.error()},
+        {"output", printable(env::mask_credentials(std::string(output.substr(0, kWitnessBytesMax))))}};
+    if (result.batch.is_missing) value["advice"] = missing_advice(command);
+    if (!result.is_bounded()) value["advice"] = "It must end by itself, within expect.recovery";
+    return ok_with(std::move(value));
+  }
+
   /// As the HTTP check does if the system has a `path`, and otherwise by a connection alone.
   [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) const {
     if (!settings_.options.contains("path"))
-      return connect_to(CommandShell(settings_, request).address(), settings_.options.at("port"),
-                        deadline - os::monotonic_now());
+      return connect_to(CommandShell(settings_, request, environment_).address(),
+                        settings_.options.at("port"), deadline - os::monotonic_now());
     std::vector<std::string> options = {"verify=no"};
     for (const auto& [name, value] : settings_.options) options.push_back(fmt::format("{}={}", name, value));
     Value get = request;
@@ -142,8 +162,10 @@ class CommandClient {
 
   /// kInvalidArgument: trying again will not help.
   [[nodiscard]] Status try_command(const CommandShell& shell, const std::string& name, MonotonicTime end) {
-    const CommandResult result =
-        shell.run(name, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
+    const Command& command =
+        name == "prepare" ? settings_.prepare.at(prepared_) : settings_.commands.at(name);
+    const CommandResult result = shell.run(
+        name, command, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
     // Without its output, which is often a token.
     if (name == "setup") set_up_calls_ = {Value::Map{{"command", result.command}}};
     // The history has no reads, so the steps of an export get this one as a function.
@@ -151,19 +173,19 @@ class CommandClient {
       read_call_ = Value::Map{{"command", fmt::format("read_mark() {{ {}; }}",
                                                       replace_all(result.command, "MARK= ", "MARK=$1 "))}};
     // A `read` may fail for a mark that does not exist.
-    if (result.ok() || (name == "read" && result.is_bounded && !result.batch.is_missing)) return {};
-    const std::string text = fmt::format("`{}` {}", name, result.error());
-    if (result.batch.is_missing)
-      return invalid_argument(text +
-                              ". Commands run on this machine, in a copy of the system's folder. Install "
-                              "the program, or correct its name");
-    if (!result.is_bounded && (name == "read" || os::monotonic_now() < end))
+    if (result.ok() || (name == "read" && result.is_bounded() && !result.batch.is_missing)) return {};
+    const std::string text = fmt::format("{} {}", command_name(name, command), result.error());
+    if (result.batch.is_missing) return invalid_argument(text + ". " + missing_advice(command));
+    if (!result.is_bounded() && (name == "read" || os::monotonic_now() < end))
       return invalid_argument(text + ". It must end by itself");
     return Error{ErrorCode::kUnavailable, text};
   }
 
   [[nodiscard]] Status try_all(const Value& request, MonotonicTime end) {
-    const CommandShell shell(settings_, request);
+    const CommandShell shell(settings_, request, environment_);
+    for (; prepared_ < settings_.prepare.size(); ++prepared_) {
+      if (Status status = try_command(shell, "prepare", end); !status.ok()) return status;
+    }
     if (Status status = shell.has("setup") ? try_command(shell, "setup", end) : Status(); !status.ok())
       return status;
     if (settings_.workload == kTestCommand) {
@@ -199,9 +221,12 @@ class CommandClient {
     const Status status = try_all(request, *setup_end_);
     if (status.ok()) {
       std::vector<std::string> notes = databases_.describe();
-      notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
+      if (std::ranges::any_of(settings_.commands,
+                              [](const auto& each) { return each.second.component.empty(); }))
+        notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
       if (!read_call_.is_nil()) set_up_calls_.push_back(std::exchange(read_call_, {}));
-      return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}, {"calls", set_up_calls_}};
+      const Value note = notes.empty() ? Value() : Value(fmt::to_string(fmt::join(notes, ". ")));
+      return {{"type", "ok"}, {"note", note}, {"calls", set_up_calls_}};
     }
     // The last try has little time, so what an earlier one said tells more.
     if (os::monotonic_now() < *setup_end_ || setup_error_.empty()) setup_error_ = status.error().message;
@@ -238,9 +263,9 @@ class CommandClient {
                                                   MonotonicTime deadline) const {
     CommandResult result = read_mark(shell, 0, deadline);
     // The first may have been refused by chance.
-    if (!result.ok() && result.is_bounded) result = read_mark(shell, 0, deadline);
+    if (!result.ok() && result.is_bounded()) result = read_mark(shell, 0, deadline);
     const std::string* usual = request.member("absent").as_string();
-    if (!result.is_bounded || (!result.ok() && usual != nullptr && *usual != refusal_of(shell, result, 0)))
+    if (!result.is_bounded() || (!result.ok() && usual != nullptr && *usual != refusal_of(shell, result, 0)))
       return Error{ErrorCode::kUnavailable, result.error()};
     return result;
   }
@@ -270,7 +295,7 @@ class CommandClient {
       const auto is_refused = [&] {
         return !result.ok() && refusal_of(shell, result, number) != refusal_of(shell, absent, 0);
       };
-      for (auto pause = kReadPauseMin; is_refused() && result.is_bounded && pause <= kReadPauseMax;
+      for (auto pause = kReadPauseMin; is_refused() && result.is_bounded() && pause <= kReadPauseMax;
            pause *= 2) {
         std::this_thread::sleep_for(pause);
         result = read_mark(shell, number, deadline);
@@ -287,11 +312,9 @@ class CommandClient {
   Value::Map count(const CommandShell& shell, const Value* asked, MonotonicTime deadline) {
     const Result<CountRequest> request = JsonFields::read<CountRequest>(
         asked != nullptr && asked->as_map() != nullptr ? *asked->as_map() : Value::Map());
-    const Result<Settings> latest = read_settings(file_);
-    if (!latest.ok()) return outcome_of(latest.error().message);
     const MonotonicTime began = os::monotonic_now();
     Found found;
-    if (const Status counted = databases_.count(*latest, *request, deadline, found); !counted.ok())
+    if (const Status counted = databases_.count(settings_, *request, deadline, found); !counted.ok())
       return outcome_of(counted.error().message);
     Value::Map answer{{"database_ms", (os::monotonic_now() - began).ms()}};
     Value::Map places;
@@ -318,9 +341,11 @@ class CommandClient {
 
   std::string file_;
   Settings settings_;
+  std::vector<std::string> environment_ = take_environment();
   Databases databases_;
   std::optional<MonotonicTime> setup_end_;
   std::size_t setups_ = 0;
+  std::size_t prepared_ = 0;  ///< steps that have succeeded
   std::string setup_error_;
   Value::List set_up_calls_;
   Value read_call_;

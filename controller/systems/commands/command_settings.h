@@ -13,16 +13,29 @@ inline constexpr const char* kClientCommand = "command-client";
 struct Container {
   std::string component;
   std::vector<std::string> exec;  ///< the words that run a command in it, with standard input
+  std::string node = {};          ///< "n1"
 
   friend bool operator==(const Container&, const Container&) = default;
 };
 
+/// As in SystemCommand, but filled in.
+struct Command {
+  std::vector<std::string> words;
+  std::string component;
+};
+
 struct Settings {
   std::string workload;
-  std::map<std::string, std::vector<std::string>> lines;  ///< as in SystemCommands, but filled in
+  std::map<std::string, Command> commands;  ///< by name
+  std::vector<Command> prepare;             ///< those that did not run while the copy started
+  // As in SystemCommands.
   std::map<std::string, std::int64_t> footprint;
+  std::map<std::string, std::map<std::string, std::string>> values;
   std::vector<std::string> ignore;
   bool atomic = false;
+  /// A wrong count in these places only differs, unless `footprint` names them.
+  std::vector<std::string> soft_places;
+  std::vector<std::string> with_volumes;  ///< the components that have one to write to
 
   std::string folder;                            ///< in which the commands work
   std::string scratch;                           ///< a folder for Ordeal's own files
@@ -38,12 +51,22 @@ struct Settings {
 inline void json_fields(JsonFields& json, Container& container) {
   json.field("component", container.component);
   json.field("exec", container.exec);
+  json.field("node", container.node);
+}
+
+inline void json_fields(JsonFields& json, Command& command) {
+  json.field("words", command.words);
+  json.field("component", command.component);
 }
 
 inline void json_fields(JsonFields& json, Settings& settings) {
   json.field("workload", settings.workload);
-  json.field("lines", settings.lines);
+  json.field("commands", settings.commands);
+  json.field("prepare", settings.prepare);
   json.field("footprint", settings.footprint);
+  json.field("values", settings.values);
+  json.field("soft_places", settings.soft_places);
+  json.field("with_volumes", settings.with_volumes);
   json.field("ignore", settings.ignore);
   json.field("atomic", settings.atomic);
   json.field("folder", settings.folder);

@@ -19,8 +19,6 @@
 namespace ordeal::commands {
 namespace {
 
-constexpr std::uint64_t kCommandBytesMax = std::uint64_t{64} << 20U;
-
 /// The small files at the top of a folder, where a login keeps its cookies or its token.
 std::map<std::filesystem::path, std::string> small_files(const std::string& folder) {
   constexpr std::uint64_t kSmallFileBytes = 65536;
@@ -79,17 +77,8 @@ void find_marks(std::string_view text, std::string_view prefix,
   }
 }
 
-std::string CommandResult::error() const {
-  std::string_view line = batch.errors;
-  line.remove_suffix(line.size() - (line.find_last_not_of(" \t\r\n") + 1));
-  line.remove_prefix(line.rfind('\n') + 1);
-  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
-  if (ok() || line.empty() || !is_bounded) return batch.problem;
-  return fmt::format("{}: {}", batch.problem, terminal_text(line, 400));
-}
-
 bool CommandShell::names_mark(const std::string& name) const {
-  return std::ranges::any_of(settings_.lines.at(name), [](const std::string& word) {
+  return std::ranges::any_of(settings_.commands.at(name).words, [](const std::string& word) {
     return word.find("$MARK") != std::string::npos || word.find("${MARK") != std::string::npos;
   });
 }
@@ -119,28 +108,50 @@ std::vector<std::string> CommandShell::variables() const {
   return all;
 }
 
-CommandResult CommandShell::run(const std::string& name, std::string mark, MonotonicTime deadline) const {
+const Container* CommandShell::container_of(const std::string& component) const {
+  const Container* found = nullptr;
+  for (const Container& each : settings_.containers) {
+    if (each.component == component && (found == nullptr || each.node == detail_text(request_, "node")))
+      found = &each;
+  }
+  return found;
+}
+
+CommandResult CommandShell::run(const std::string& name, const Command& command, std::string mark,
+                                MonotonicTime deadline) const {
   // As long as a counted one, so that the system treats it alike.
   if (mark.empty()) {
     Rng rng(static_cast<std::uint64_t>(os::now().wall.ns()) * 31 + static_cast<std::uint64_t>(::getpid()));
     mark = fmt::format("px{:012x}", rng.below(std::uint64_t{1} << 48U));
   }
+  std::vector<std::string> own = variables();
+  own.push_back("MARK=" + mark);
+  const std::string text = command_text(command.words, std::span(own).subspan(settings_.secrets.size()));
+  env::BatchProgram program{command.words, settings_.folder, environment_};
+  // Test runners report on standard output.
+  program.keeps_output = name == kCheckCommand || name == kTestCommand;
+  if (!command.component.empty()) {
+    const Container* container = container_of(command.component);
+    if (container == nullptr) return {{.problem = "has no container to run in", .output = "", .errors = ""}};
+    CommandResult result = run_in_container(container->exec, std::move(program), own, deadline);
+    if (name == kTestCommand) result.batch.errors.insert(0, std::exchange(result.batch.output, ""));
+    // The steps of an export, which show this, leave the way into the container to their reader.
+    result.command =
+        fmt::format("${{EXEC:?such as docker compose exec -T}} {} env {}", command.component, text);
+    return result;
+  }
   CommandAssertions assertions(fmt::format("{}/assertions-{}", settings_.scratch, ::getpid()));
-  env::BatchProgram program{settings_.lines.at(name), settings_.folder, variables()};
-  program.environment.push_back("MARK=" + mark);
+  program.environment = std::move(own);
   program.environment.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + assertions.file());
-  // Test runners report on standard output, which is dropped when a program fails.
   if (name == kTestCommand)
     program.command.insert(program.command.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});
   const auto before =
       name == "setup" ? small_files(settings_.folder) : std::map<std::filesystem::path, std::string>();
-  CommandResult result{env::run_batch_program(program, "", kCommandBytesMax, [&] {
+  const auto is_late = [&] {
     assertions.follow();
     return os::monotonic_now() >= deadline;
-  })};
-  result.command = command_text(settings_.lines.at(name),
-                                std::span(program.environment).subspan(settings_.secrets.size()));
-  result.is_bounded = result.ok() || result.batch.bad_exit_code || result.batch.is_missing;
+  };
+  CommandResult result{env::run_batch_program(program, "", kCommandBytesMax, is_late), text};
   if (!result.ok()) restore(before);
   assertions.collect(settings_.assertions);
   return result;

@@ -63,6 +63,7 @@ class ApplicationCopy final : public SupervisedPods {
     if (done.ok()) done = finish(put_all(objects.prerequisites()));
     if (done.ok()) done = objects.read_entrypoints(api_, *watch_, obstacles_, patience());
     if (done.ok()) done = install(objects);
+    if (done.ok() && options_.system.application->prepare) done = prepare();
     if (done.ok()) done = await_application();
     if (done.ok()) done = prepare_upgrades(objects);
     if (done.ok()) done = follow_services();
@@ -264,6 +265,22 @@ class ApplicationCopy final : public SupervisedPods {
       return invalid_argument(
           fmt::format("{} failed to start: {}", options_.name_of(ended.front().node), ended.front().reason));
     return obstacles_.look(*watch_);
+  }
+
+  /// The supervisor or the kubelet starts a program again that ends meanwhile.
+  Status prepare() {
+    const Status done = options_.system.application->prepare([&](const std::string& name) {
+      static_cast<void>(deaths());  // Ignored: one that goes on ending fails the start later.
+      const Status fit = interrupts() > 0 ? not_yet("interrupted") : obstacles_.look(*watch_);
+      const Member& member =
+          *std::ranges::find(members_, name, [](const Member& each) { return each.workload.name; });
+      StartingComponent seen{.is_settled =
+                                 check_application(/*needs_ready=*/true).ok() || !restarts_.empty()};
+      if (pod_of(member).runs(member.container)) seen.exec = exec_prefix(member.node);
+      return fit.ok() ? Result<StartingComponent>(seen) : fit.error();
+    });
+    restarts_.clear();
+    return done;
   }
 
   Status check_application(bool needs_ready) {
