@@ -220,7 +220,9 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
   std::string out;
   for (const std::string& reason : texts_of(verdict.vacuous))
     out += fmt::format("vacuous: {}\n", terminal_text(reason, 2000));
-  return fit_output(out + report::unchecked_text(verdict.unchecked));
+  // Not wrapped, because its lines are copied into system.yaml.
+  return report::differences_text(verdict.findings) +
+         fit_output(out + report::unchecked_text(verdict.unchecked));
 }
 
 }  // namespace ordeal::cli

@@ -207,7 +207,7 @@ int check_one(const CheckCommandOptions& options, std::span<const std::unique_pt
   result.text.clear();
   for (const Finding& finding : verdict.findings) result.text += report::finding_text(finding);
   print_checked(*checked, verdict, result.text);
-  result.text += report::unchecked_text(verdict.unchecked);
+  result.text += report::differences_text(verdict.findings) + report::unchecked_text(verdict.unchecked);
   std::fflush(stdout);  // The verdict stands, whatever becomes of the files.
   const Status written = write_outputs(options, *checked);
   const bool asked_for_more =

@@ -6,6 +6,7 @@
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace ordeal::report {
 namespace {
@@ -44,6 +45,20 @@ SectionContent footprints_content(std::span<const Value> examples) {
                       heads, rows)};
 }
 
+std::string differences_html(const Value& details) {
+  std::string items;
+  for (const std::string& line : detail_texts(details, "differences"))
+    items += fmt::format("<li>{}</li>", escape_html(line));
+  if (items.empty()) return {};
+  return fmt::format(
+      "<p>These writes differ from those of the baseline. Correct systems may do that too, so the verdict "
+      "does not "
+      "change.</p><ul>{}</ul><p>To make it a rule, add this to <code>commands</code>:</p><pre>{}</pre>"
+      "<p>To ignore it:</p><pre>{}</pre>",
+      items, escape_html(fmt::to_string(fmt::join(detail_texts(details, "rules"), "\n"))),
+      escape_html(detail_text(details, "ignore")));
+}
+
 SectionContent test_content(std::span<const Value> outputs) {
   std::string html;
   for (const Value& run : outputs) {
@@ -65,8 +80,10 @@ SectionContent test_content(std::span<const Value> outputs) {
 
 SectionContent commands_section(const ReportFacts& facts) {
   for (const Finding& finding : facts.verdict.findings) {
-    if (finding.checker == kFootprintsChecker)
-      return footprints_content(detail_list(finding.details, "examples"));
+    if (finding.checker != kFootprintsChecker) continue;
+    auto [title, html] = footprints_content(detail_list(finding.details, "examples"));
+    html += differences_html(finding.details);
+    return {title.empty() && !html.empty() ? "Writes that differ" : title, html};
   }
   // From the history, because a run that is vacuous for its test has no finding about it.
   constexpr std::size_t kOutputsMax = 10;

@@ -120,6 +120,20 @@ std::string finding_text(const Finding& finding) {
   return printable(out + anomalies_text(finding) + lost_writes_text(finding));
 }
 
+std::string differences_text(const std::vector<Finding>& findings) {
+  std::string out;
+  for (const Finding& finding : findings) {
+    if (finding.checker != "footprints" || finding.details.find("differences") == nullptr) continue;
+    for (const std::string& line : detail_texts(finding.details, "differences"))
+      out += fmt::format("differs: {}\n", printable(line));
+    out += "  To make this a rule, add to `commands`:\n";
+    for (const std::string& line : detail_texts(finding.details, "rules"))
+      out += fmt::format("    {}\n", printable(line));
+    out += fmt::format("  To ignore it:\n    {}\n", printable(detail_text(finding.details, "ignore")));
+  }
+  return out;
+}
+
 std::string unchecked_text(const std::vector<Unchecked>& unchecked) {
   std::string out;
   for (const Unchecked& entry : unchecked)

@@ -17,5 +17,7 @@ namespace ordeal::report {
 
 /// One line for each entry, to stand just above the verdict.
 [[nodiscard]] std::string unchecked_text(const std::vector<Unchecked>& unchecked);
+/// A line for each place in which writes differ from the baseline's, and then the lines for system.yaml.
+[[nodiscard]] std::string differences_text(const std::vector<Finding>& findings);
 
 }  // namespace ordeal::report

@@ -1,6 +1,7 @@
 #include "controller/run/footprints.h"
 
 #include "checkers/detail_members.h"
+#include "checkers/formats/json_text.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -43,6 +44,23 @@ std::string footprint_text(const Footprints::Counts& counts) {
   return text.empty() ? "nothing" : text;
 }
 
+std::string yaml_word(const std::string& text) {
+  const auto is_plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           c == '.' || c == '/' || c == '-';
+  };
+  const bool is_word =
+      !text.empty() && std::ranges::all_of(text, is_plain) && text != "-" && ascii_lower(text) != kNull;
+  return is_word || text == kNull || text == kNotNull ? text : print_json(text);
+}
+
+std::string footprint_line(const Footprints::Counts& counts) {
+  std::string text;
+  for (const auto& [place, count] : counts)
+    text += fmt::format("{}{}: {}", text.empty() ? "" : ", ", yaml_word(place), count);
+  return fmt::format("footprint: {{{}}}", text);
+}
+
 Footprints::Counts counts_in(const Value* map) {
   Footprints::Counts counts;
   if (map == nullptr || map->as_map() == nullptr) return counts;
@@ -72,6 +90,8 @@ void Footprints::add(const Op& event, std::size_t position) {
   if (event.f != kRightFootprint) return;
   right_ = counts_in(event.value.find("places"));
   baseline_ = last_number();
+  for (const std::string& place : detail_texts(event.value, kLenientPlace)) lenient_.insert(place);
+  for (const std::string& place : detail_texts(event.value, kSoftPlace)) soft_.insert(place);
   is_stated_ = event.value.find("stated") != nullptr;
   is_atomic_ = event.value.find("atomic") != nullptr;
   for (const auto& [name, right] : right_) date_cells(places_[name], right, event.time);
@@ -130,7 +150,9 @@ void Footprints::add_count(const Op& line) {
     place.cells.resize(writes_.size());
     const auto right = right_.find(each.first);
     for (const Value& list : detail_list(*places, each.first)) {
-      const MarkRun run = mark_run_of(list);
+      MarkRun run = mark_run_of(list);
+      if (right != right_.end() && lenient_.contains(each.first))
+        run.count = std::min(run.count, right->second);
       for (std::int64_t n = std::max<std::int64_t>(run.first, 1); n <= std::min(run.last, last_number());
            ++n) {
         Cell& cell = place.cells[n - 1];
@@ -262,7 +284,7 @@ Habit Footprints::own_habit(const std::string& place) const {
 std::vector<std::string> Footprints::uneven() const {
   std::vector<std::string> names = places();
   std::erase_if(names, [&](const std::string& name) {
-    return right_.contains(name) ||
+    return right_.contains(name) || soft_.contains(name) ||
            std::ranges::none_of(places_.at(name).cells, [](const Cell& each) { return each.count > 0; });
   });
   return names;

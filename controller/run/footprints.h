@@ -143,7 +143,9 @@ class Footprints {
   std::set<std::string> unfinished_;  ///< places where a write that nothing has overtaken is not wrong
   // From the line kRightFootprint.
   Counts right_;
-  std::int64_t baseline_ = 0;  ///< the number of its last write
+  std::int64_t baseline_ = 0;      ///< the number of its last write
+  std::set<std::string> lenient_;  ///< a further mark there only differs
+  std::set<std::string> soft_;     ///< any other count there only differs
   bool is_stated_ = false;
   bool is_atomic_ = false;
 };
@@ -153,6 +155,10 @@ class Footprints {
 [[nodiscard]] std::string place_text(const std::string& place);
 /// "1 in orders, 2 in invoices".
 [[nodiscard]] std::string footprint_text(const Footprints::Counts& counts);
+/// A text as system.yaml needs it within braces or brackets.
+[[nodiscard]] std::string yaml_word(const std::string& text);
+/// "footprint: {orders: 1}".
+[[nodiscard]] std::string footprint_line(const Footprints::Counts& counts);
 [[nodiscard]] Footprints::Counts counts_in(const Value* map);
 
 }  // namespace ordeal

@@ -7,10 +7,12 @@
 #include "common/user_text.h"
 #include "controller/clients/program_client.h"
 #include "controller/run/command_watch.h"
+#include "controller/run/differences.h"
 #include "controller/run/disk_restarts.h"
 #include "controller/run/error_replies.h"
 #include "controller/run/footprints.h"
 #include "controller/run/round_reads.h"
+#include "controller/run/unread_data.h"
 
 #include <fmt/format.h>
 
@@ -31,11 +33,14 @@ constexpr Duration kHeldWriteGap = seconds(2);
 /// Counts between the faults stop once they have taken this long, if even the fastest was slow.
 constexpr Duration kSlowCountsMax = seconds(20);
 constexpr Duration kSlowCount = seconds(1);
+/// A round waits for unusual values only while their number falls at least this often.
+constexpr Duration kValuesStill = seconds(5);
 
 class MarkCounts final : public CommandWatch {
  public:
-  MarkCounts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder, FaultRunner& faults)
-      : CommandWatch(part, pool, recorder), faults_(faults) {}
+  MarkCounts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder, FaultRunner& faults,
+             const Dependencies& connections)
+      : CommandWatch(part, pool, recorder), faults_(faults), connections_(connections) {}
 
   void recorded(const Op& event) override {
     footprints_.add(event, static_cast<std::size_t>(event.index));
@@ -72,6 +77,8 @@ class MarkCounts final : public CommandWatch {
     MonotonicTime counted = began;  ///< when the latest count began that succeeded
     std::optional<MonotonicTime> failing_since = {};
     std::int64_t fewest = INT64_MAX;
+    std::int64_t fewest_unusual = INT64_MAX;
+    MonotonicTime values_progressed = began;
     int counts = 0;
   };
 
@@ -99,15 +106,16 @@ class MarkCounts final : public CommandWatch {
     // A worker may create its table late.
     request["surveys"] = is_whole && (stage_ == Stage::kFinal || wait_->counts == 2);
     Value::List places;
-    for (const std::string& place : footprints_.places()) {
-      if (stage_ == Stage::kBaseline || footprints_.right().contains(place)) places.emplace_back(place);
-    }
+    for (const auto& [place, count] : footprints_.right()) places.emplace_back(place);
     request["places"] = std::move(places);
+    const std::vector<std::string> seen = footprints_.places();
+    if (stage_ == Stage::kBaseline) request["watched"] = Value::List(seen.begin(), seen.end());
+    if (stage_ != Stage::kBaseline) differences_.complete_request(request);
     const Duration fresh = stage_ == Stage::kLoad       ? Duration()
                            : stage_ == Stage::kBaseline ? at(now.monotonic)
                                                         : at(wait_->began);
-    const std::vector<std::int64_t> marks =
-        stage_ == Stage::kRows ? examples() : footprints_.marks_to_read(fresh);
+    std::vector<std::int64_t> marks = stage_ == Stage::kRows ? examples() : footprints_.marks_to_read(fresh);
+    if (stage_ == Stage::kFinal && marks.empty()) marks = differences_.marks_to_read();
     request["marks"] = Value::List(marks.begin(), marks.end());
     request["shows_rows"] = stage_ == Stage::kRows;
     ask(kCountMarks, std::move(request), kCountTimeout, now, output);
@@ -178,6 +186,7 @@ class MarkCounts final : public CommandWatch {
   }
 
   void run_due(Now now, RunOutput& output) override {
+    differences_.follow_faults(!is_quiet_since(now.monotonic), at(now.monotonic));
     if (stage_ == Stage::kDone || !is_set_up()) return;
     if (stage_ == Stage::kLoad) {
       if (progress_ != Progress::kOpen || footprints_.write(footprints_.newest()).began < at(healed_at_))
@@ -221,6 +230,8 @@ class MarkCounts final : public CommandWatch {
             {"places", *answer.find("places")}},
            now, output);
     if (stage_ == Stage::kBaseline) return learn(answer, previous, now, output);
+    if (!plan_.control) differences_.add_count(answer, at(reply.request.sent));
+    if (stage_ == Stage::kFinal && wait_->counts == 1) name_unread_data(answer, connections_, tally_);
     if (stage_ == Stage::kFinal) return conclude(now, output);
     fastest_count_ = std::min(fastest_count_.value_or(taken), taken);
     counting_time_ = counting_time_ + taken;
@@ -252,15 +263,22 @@ class MarkCounts final : public CommandWatch {
 
   /// `previous`: when the count before this one began.
   void learn(const Value& answer, MonotonicTime previous, MonotonicTime now, RunOutput& output) {
-    const bool has_changed = std::exchange(last_places_, *answer.find("places")) != last_places_;
+    differences_.add_baseline(answer, at(wait_->counted));
+    Value places = *answer.find("places");
+    std::erase_if(*places.as_map(), [&](const auto& each) { return differences_.is_soft(each.first); });
+    const bool has_changed = std::exchange(last_places_, places) != last_places_;
     if (has_changed) wait_->progressed = now;
-    const Footprints::Counts stated = counts_in(answer.find("stated"));
-    Footprints::Counts right = footprints_.common();
+    Footprints::Counts stated = counts_in(answer.member("statement").find("footprint"));
+    std::erase_if(stated, [](const auto& each) { return each.second == 0; });
+    const Footprints::Counts right = footprints_.common();
     const auto agrees = [](const Footprints::Counts& wanted, const Footprints::Counts& seen) {
       return std::ranges::includes(seen, wanted);
     };
     // Marks that differ, or none at all, may be those of a slow worker.
-    const bool is_plain = stated.empty() && !right.empty() && footprints_.uneven().size() == right.size();
+    const auto is_firm = [&](const std::string& place) { return !differences_.is_soft(place); };
+    const auto firm = std::ranges::count_if(right, is_firm, &Footprints::Counts::value_type::first);
+    const bool is_plain =
+        stated.empty() && firm > 0 && std::ranges::count_if(footprints_.uneven(), is_firm) == firm;
     const Duration still =
         is_plain ? kBaselineStill : std::max(kBaselineStill * 3, plan_.expect_recovery / 2);
     const bool is_still = wait_->counted >= wait_->progressed + still;
@@ -274,13 +292,53 @@ class MarkCounts final : public CommandWatch {
     bool is_possible = false;
     for (std::int64_t n = 1; n <= footprints_.last_number(); ++n)
       is_possible = is_possible || agrees(stated, footprints_.counts_of(n));
-    if (!stated.empty()) right = stated;
-    if (right.empty() || !is_possible) return give_up("no-footprint", why_no_footprint(stated));
+    if ((stated.empty() && right.empty()) || !is_possible)
+      return give_up("no-footprint", why_no_footprint(stated));
+    if (are_values_known()) begin_load(answer, stated, now, output);
+  }
+
+  /// A status may change while the counts stand still. A value that never rests must not hold up the run.
+  [[nodiscard]] bool are_values_known() const {
+    const Duration waited = wait_->counted - wait_->began;
+    if (!differences_.unmet_statement().empty())
+      return waited >= std::max(kBaselineStill * 3, plan_.expect_recovery);
+    const std::optional<Duration> changed = differences_.baseline_changed();
+    return !changed || at(wait_->counted) >= *changed + kBaselineStill || waited >= kBaselineStill * 3;
+  }
+
+  void begin_load(const Value& answer, const Footprints::Counts& stated, MonotonicTime now,
+                  RunOutput& output) {
+    if (std::string unmet = differences_.unmet_statement(); !unmet.empty())
+      return give_up("no-footprint", std::move(unmet));
+    const Footprints::Counts common = footprints_.common();
+    Footprints::Counts right = stated;
+    Footprints::Counts soft;
+    std::set<std::string> lenient;
+    for (const auto& [place, count] : common) {
+      const std::string kind = detail_text(answer.member("kinds"), place);
+      if (kind == kSoftPlace && !stated.contains(place)) soft[place] = count;
+      if (stated.empty() && !differences_.is_soft(place)) right[place] = count;
+      if (stated.empty() && kind == kLenientPlace) lenient.insert(place);
+    }
+    if (right.empty())
+      return give_up(
+          "no-footprint",
+          fmt::format("each write leaves {}, which may be a cache or may expire. If writes must stay there, "
+                      "add `{}` to `commands`",
+                      footprint_text(common), footprint_line(common)));
+    if (lenient.size() == right.size()) lenient.clear();
+    differences_.learn(right, lenient, at(wait_->counted) - kBaselineStill);
     Value::Map line{{"places", Value::Map(right.begin(), right.end())}};
     if (!stated.empty()) line["stated"] = true;
     if (answer.find("atomic") != nullptr) line["atomic"] = true;
+    if (!lenient.empty()) line[kLenientPlace] = Value::List(lenient.begin(), lenient.end());
+    Value::List names;
+    for (const auto& [place, count] : soft) names.emplace_back(place);
+    if (!soft.empty()) line[kSoftPlace] = std::move(names);
     append(kRightFootprint, std::move(line), now, output);
-    output.notes.push_back("footprint: each write leaves " + footprint_text(right));
+    output.notes.push_back(
+        fmt::format("footprint: each write leaves {}{}", footprint_text(right),
+                    soft.empty() ? "" : ". Also " + footprint_text(soft) + ", which may be a cache"));
     stage_ = Stage::kLoad;
     wait_.reset();
   }
@@ -298,9 +356,9 @@ class MarkCounts final : public CommandWatch {
           "Make each write store its $MARK in the same way, and let `read` print all of them",
           last);
     return "no mark of the first writes was found anywhere. Make `write` store $MARK as text, and fail on a "
-           "redirect or an error page. If the data is not in PostgreSQL, MySQL, MariaDB or SQLite, add a "
-           "`read` "
-           "command that prints it";
+           "redirect or an error page. If the data is not in PostgreSQL, MySQL, MariaDB, SQLite, MongoDB, "
+           "Redis or "
+           "Valkey, add a `read` command that prints it";
   }
 
   void follow_backlog(MonotonicTime now, RunOutput& output) {
@@ -309,10 +367,21 @@ class MarkCounts final : public CommandWatch {
     const std::int64_t pending =
         footprints_.count_pending(at(wait_->began) + (goes_on_losing ? kHoldAfter : Duration()));
     // Two counts with writes between them show whether marks leave a place.
-    if (pending == 0 && wait_->counts >= 2) return settle(wait_->counts > 2, now, output);
+    if (pending == 0 && wait_->counts >= 2) return follow_values(now, output);
     // A worker that is busy with writes of unknown outcome makes progress too.
     if (!has_stalled(pending - footprints_.count_right(), now) || pending == 0) return;
     record_stall(pending, now, output);
+  }
+
+  /// Otherwise the next fault would be blamed for a status that this one has left.
+  void follow_values(MonotonicTime now, RunOutput& output) {
+    const std::int64_t unusual = waits_for_values_ ? differences_.count_pending(at(wait_->began)) : 0;
+    if (unusual == 0) return settle(wait_->counts > 2, now, output);
+    if (unusual < wait_->fewest_unusual) wait_->values_progressed = now;
+    wait_->fewest_unusual = std::min(wait_->fewest_unusual, unusual);
+    if (wait_->counted < wait_->values_progressed + kValuesStill) return;
+    waits_for_values_ = false;
+    settle(false, now, output);
   }
 
   void record_stall(std::int64_t pending, MonotonicTime now, RunOutput& output) {
@@ -360,11 +429,20 @@ class MarkCounts final : public CommandWatch {
            now, output);
   }
 
+  /// A `read` that takes one mark at a time needs several counts for all of them.
+  [[nodiscard]] bool owes_soft_reads() const {
+    return differences_.is_soft(kReadPlace) && !footprints_.right().contains(kReadPlace) &&
+           footprints_.baseline_now().contains(kReadPlace) &&
+           !footprints_.marks_to_read(at(wait_->began)).empty();
+  }
+
   void conclude(MonotonicTime now, RunOutput& output) {
     const std::int64_t unseen = footprints_.count_unseen(at(wait_->began));
+    const std::int64_t unusual = differences_.count_all();
     const std::int64_t wrong =
         std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
-    const bool is_late = has_stalled(unseen * (kMarksMax + 1) + std::ssize(footprints_.wrong()), now);
+    const bool is_late =
+        has_stalled(unseen * (kMarksMax + 1) + std::ssize(footprints_.wrong()) + unusual, now);
     // A page in the order of random ids lacks scattered writes. More writes push out those of the baseline
     // too.
     const bool may_be_page = plan_.control && footprints_.newest_loss() > Duration();
@@ -376,6 +454,11 @@ class MarkCounts final : public CommandWatch {
       if (!is_late) return;
       tally_.blame("marks-uncounted", fmt::format("`read` did not get through {}", plural(unseen, "mark")));
       stage_ = Stage::kDone;
+    } else if (wrong == 0 && (owes_soft_reads() || (unusual > 0 && !is_late))) {
+      if (wait_->counted >= wait_->began + kFinalStill && !std::exchange(has_told_values_, true))
+        output.notes.push_back(fmt::format(
+            "some writes differ from the first ones. Waiting for work in the background, for at least {}",
+            print_duration(plan_.expect_recovery)));
     } else if (wrong == 0) {
       if (wait_->counted >= wait_->began + kFinalStill && !restart_failed_writer(now, output))
         finish({}, now, output);
@@ -410,6 +493,8 @@ class MarkCounts final : public CommandWatch {
     if (is_waiting_) line["waiting"] = true;
     for (const std::int64_t number : stage_ == Stage::kRows ? examples() : std::vector<std::int64_t>())
       set_detail(line["replies"], std::to_string(number), shown_reply(number));
+    if (const Value found = differences_.conclude(at(wait_->began), plan_.expect_recovery); !found.is_nil())
+      append(kDifferences, *found.as_map(), now, output);
     append(kMarksSettled, std::move(line), now, output);
     if (footprints_.checked().empty())
       tally_.blame("no-footprint",
@@ -420,7 +505,9 @@ class MarkCounts final : public CommandWatch {
   }
 
   FaultRunner& faults_;
+  const Dependencies& connections_;
   Footprints footprints_;
+  Differences differences_{footprints_};
   WriteReplies replies_;
   RollCall readers_{nodes_};
   Value absent_;  ///< how `read` ends for a mark that does not exist
@@ -432,6 +519,8 @@ class MarkCounts final : public CommandWatch {
   std::int64_t writes_owed_ = 0;
   std::int64_t next_batch_ = kSampleWrites;
   bool has_told_wait_ = false;
+  bool has_told_values_ = false;
+  bool waits_for_values_ = true;  ///< until a round has done so in vain
   bool has_trailed_ = false;
   bool has_stall_ = false;   ///< the history says so, since the latest heal
   bool is_waiting_ = false;  ///< in the end, the newest writes still wait for stalled work
@@ -445,8 +534,8 @@ class MarkCounts final : public CommandWatch {
 }  // namespace
 
 std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder,
-                                               FaultRunner& faults, const Dependencies& /*connections*/) {
-  return std::make_unique<MarkCounts>(part, pool, recorder, faults);
+                                               FaultRunner& faults, const Dependencies& connections) {
+  return std::make_unique<MarkCounts>(part, pool, recorder, faults, connections);
 }
 
 }  // namespace ordeal

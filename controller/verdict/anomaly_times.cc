@@ -187,7 +187,10 @@ std::vector<report::TimeBounds> restart_times(const RoundFacts& facts) {
 std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding) {
   std::vector<TimedAnomaly> all;
   if (finding.checker == "availability") time_outages(facts, all);
-  if (finding.checker == kFootprintsChecker) all = time_wrong_writes(facts.history);
+  if (finding.checker == kFootprintsChecker) {
+    all = time_wrong_writes(facts.history);
+    std::ranges::copy(time_differences(facts, /*are_stated=*/true), std::back_inserter(all));
+  }
   if (finding.checker == kInvariantChecker) all = time_broken_invariant(facts.history);
   if (finding.checker == kAssertionsChecker) time_breaches(finding, all);
   const auto is_counted = [&](const std::string& code) {

@@ -7,6 +7,7 @@
 #include "controller/timeline/events.h"
 #include "controller/timeline/wording.h"
 #include "controller/verdict/command_doubts.h"
+#include "controller/verdict/differences.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -33,7 +34,9 @@ Footprints::Counts checked_counts_of(const Footprints& footprints, std::int64_t 
   return counts;
 }
 
-void name_unchecked_places(const Footprints& footprints, FindingBuilder& builder) {
+/// `told`: the places that have a difference.
+void name_unchecked_places(const Footprints& footprints, const std::set<std::string>& told,
+                           FindingBuilder& builder) {
   const auto leave = [&](const std::vector<std::string>& places, std::string_view cause) {
     if (places.empty()) return;
     builder.leave_unchecked("places",
@@ -54,7 +57,9 @@ void name_unchecked_places(const Footprints& footprints, FindingBuilder& builder
     cause += fmt::format(". To skip the control next time, add `ignore: [{}]` to `commands`",
                          terminal_text(fmt::to_string(fmt::join(tables, ", ")), 1000));
   leave(windows, cause);
-  leave(footprints.uneven(),
+  std::vector<std::string> uneven = footprints.uneven();
+  std::erase_if(uneven, [&](const std::string& place) { return told.contains(place); });
+  leave(uneven,
         "the footprint lacks that place. If each write belongs there, state `footprint` in system.yaml");
 }
 
@@ -67,21 +72,6 @@ Value example_of(const Footprints& footprints, std::int64_t number, const char* 
                     {"counts", Value::Map(counts.begin(), counts.end())},
                     {"reply", settled.member("replies").member(std::to_string(number))},
                     {"rows", own == nullptr ? Value() : *own}};
-}
-
-/// The faults that were active in the time in which the write went wrong.
-std::string suspects_text(const RoundFacts& facts, const Footprints::WrongWrite& wrong) {
-  constexpr std::size_t kSuspectsMax = 3;
-  std::vector<std::string> names;
-  std::string before;
-  for (const FaultRecord& fault : facts.faults) {
-    if (!fault.began || fault.asked > wrong.to) continue;
-    before = fault_words(facts, fault);
-    if (fault.to(wrong.to) >= wrong.from) names.push_back(before);
-  }
-  if (names.size() > kSuspectsMax) return fmt::format("Any of {} faults may be the cause", names.size());
-  if (!names.empty()) return fmt::format("It went wrong with {}", fmt::join(names, " or "));
-  return before.empty() ? "It went wrong before any fault" : "It went wrong after the heal of " + before;
 }
 
 /// Empty for a run of an earlier release, whose `settled` has no replies, so that it keeps its headline.
@@ -102,12 +92,12 @@ void accuse_write(const RoundFacts& facts, const Footprints& footprints, const F
            footprints.counts_of(wrong.number)[each.first] != footprints.right().at(each.first);
   });
   accuse(builder, words_of(wrong.defect).code, {{write.invoke, write.complete, "it left " + left}},
-         fmt::format("the write of {} {}, and left {}. Each write should leave {}. {}{}",
-                     terminal_text(write.mark),
-                     write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
-                     footprint_text(footprints.checked()),
-                     needs_no_fault ? "This also happens without faults" : suspects_text(facts, wrong),
-                     wait_text(write, wrong, settled)));
+         fmt::format(
+             "the write of {} {}, and left {}. Each write should leave {}. {}{}", terminal_text(write.mark),
+             write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
+             footprint_text(footprints.checked()),
+             needs_no_fault ? "This also happens without faults" : suspects_text(facts, wrong.from, wrong.to),
+             wait_text(write, wrong, settled)));
 }
 
 Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
@@ -146,14 +136,16 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
       totals.push_back(
           fmt::format("{} {} {}", report::count_words(count), count == 1 ? "is" : "are", words.state));
   }
-  name_unchecked_places(footprints, builder);
+  if (!totals.empty()) builder.note("examples", std::move(examples));
+  const ShownDifferences shown = judge_differences(facts, footprints, builder);
+  totals.insert(totals.end(), shown.totals.begin(), shown.totals.end());
+  name_unchecked_places(footprints, shown.places, builder);
   if (unfinished > 0)
     builder.leave_unchecked("half-done", fmt::format("{} with an unknown outcome, which ended half done. To "
                                                      "forbid that, add `atomic: true` to `commands`",
                                                      plural(unfinished, "write")));
   builder.count("acknowledged", footprints.count_acknowledged());
   builder.count("unknown-half-done", unfinished);
-  if (!totals.empty()) builder.note("examples", std::move(examples));
   const std::string acknowledged = report::count_words(footprints.count_acknowledged());
   std::string apart = builder.figure("excused") > 0 ? ", apart from those that Ordeal's own restart hit" : "";
   if (const std::int64_t pending = footprints.count_pending(history.time(settled.back())); pending > 0)
@@ -168,6 +160,20 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
 }
 
 }  // namespace
+
+std::string suspects_text(const RoundFacts& facts, Duration from, Duration to) {
+  constexpr std::size_t kSuspectsMax = 3;
+  std::vector<std::string> names;
+  std::string before;
+  for (const FaultRecord& fault : facts.faults) {
+    if (!fault.began || fault.asked > to) continue;
+    before = fault_words(facts, fault);
+    if (fault.to(to) >= from) names.push_back(before);
+  }
+  if (names.size() > kSuspectsMax) return fmt::format("Any of {} faults may be the cause", names.size());
+  if (!names.empty()) return fmt::format("It went wrong with {}", fmt::join(names, " or "));
+  return before.empty() ? "It went wrong before any fault" : "It went wrong after the heal of " + before;
+}
 
 void judge_commands(const RoundFacts& facts, Decision& decision) {
   if (!uses_commands(facts.plan)) return;

@@ -81,6 +81,7 @@ class RoundTable {
         assign(anomaly);
       }
     }
+    for (const TimedAnomaly& each : time_differences(facts_, /*are_stated=*/false)) assign(each);
     const Duration checked_until = counts_marks(facts_.plan) ? marks_checked_until(history_, decision) : end_;
     for (RoundResult& round : rounds_) {
       round.data_checked =
@@ -289,6 +290,7 @@ class RoundTable {
       });
       if (same == round.anomalies.end()) same = round.anomalies.insert(same, entry);
       ++same->count;
+      if (anomaly.code == kDiffers) continue;
       if (first + 1 != last) {
         lower(round, RoundOutcome::kInconclusive,
               fmt::format("an anomaly ({}) may come from any of the rounds {} to {}", entry.code,

@@ -98,6 +98,10 @@ void explain_undecided_commands(Decision& decision);
 [[nodiscard]] Duration marks_checked_until(const HistoryTable& history, const Decision& decision);
 [[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);
 
+// differences.cc
+/// One for each write that breaks a stated value or count of zero, or else for each that only differs.
+[[nodiscard]] std::vector<TimedAnomaly> time_differences(const RoundFacts& facts, bool are_stated);
+
 // invariant.cc
 /// Adds the finding about the command `check`, if the run has used it.
 void judge_invariant(const RoundFacts& facts, Decision& decision);

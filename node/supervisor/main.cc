@@ -6,6 +6,7 @@
 #include "node/supervisor/orders.h"
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/run_task.h"
+#include "node/supervisor/snapshot.h"
 #include "node/supervisor/supervise.h"
 #include "os/file_call_filter.h"
 #include "os/version.h"
@@ -30,6 +31,7 @@ constexpr const char* kUsage =
     "With --container PID-FILE SETTING... -- COMMAND..., supervise the program of a container.\n"
     "With --pre-stop PID-FILE COMMAND..., run a container's preStop command, which may end its program.\n"
     "With --command SECONDS COMMAND..., run a command until its time or this program's input ends.\n"
+    "With only --snapshot FILE, print a copy of a database of SQLite that may be in use.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
 int refuse(const std::string& why, const char* usage = "") {
@@ -84,6 +86,10 @@ int main(int argc, char** argv) {
   if (argc > 3 && std::string(argv[1]) == "--command")
     return ordeal::supervisor::run_command(static_cast<unsigned>(std::strtoul(argv[2], nullptr, 10)),
                                            argv + 3);
+  if (argc == 3 && std::string(argv[1]) == "--snapshot") {
+    const std::string problem = ordeal::supervisor::print_snapshot(argv[2]);
+    return problem.empty() ? 0 : refuse(problem);
+  }
   if (argc == 2 && std::string(argv[1]) == "--read-entrypoints")
     return refuse(ordeal::supervisor::read_entrypoints());
   if (argc == 3 && std::string(argv[1]) == "--orders")

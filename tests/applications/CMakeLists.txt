@@ -11,7 +11,16 @@ application_test(compose_search_long_test docker compose_test.py LongSearch long
 application_test(chart_long_test k8s chart_test.py Long long 4500)
 application_test(footprints_test docker footprints_test.py Short docker 300)
 application_test(footprints_long_test docker footprints_test.py Long long 2400)
+application_test(data_test docker data_test.py Short docker 300)
+application_test(data_long_test docker data_test.py Long long 3600)
+application_test(readers_test docker readers_test.py "Postgres;Sqlite;Redis" docker 300)
+ordeal_add_test(NAME readers_mariadb_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
+                                                  ${CMAKE_CURRENT_SOURCE_DIR}/readers_test.py MariaDb)
+ordeal_add_test(NAME readers_documents_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/documents/with python3 -B
+                                                    ${CMAKE_CURRENT_SOURCE_DIR}/readers_test.py Mongo Valkey)
+ordeal_add_test(NAME parse_server_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/documents/with python3 -B
+                                               ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py Parse)
 ordeal_add_test(NAME real_applications_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
                                                     ${CMAKE_CURRENT_SOURCE_DIR}/footprints_test.py Billing WordPress Gitea)
-set_tests_properties(real_applications_test PROPERTIES LABELS long TIMEOUT 3600 RUN_SERIAL TRUE
-                                                       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)
+set_tests_properties(readers_mariadb_test readers_documents_test parse_server_test real_applications_test
+                     PROPERTIES LABELS long TIMEOUT 3600 RUN_SERIAL TRUE ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)

@@ -249,6 +249,18 @@ class LongShop:
         self.run_shop(0, NO_FAULTS)
         self.assertGreater(mock.connections, 0)
 
+    def test_prepare_reaches_only_what_is_allowed(self):
+        outside, allowed = Mock(self, self.outside_address()), Mock(self, self.outside_address())
+        # The component cannot start without the commands, and `check` needs no `write`.
+        self.add_caller("test -e /tmp/prepared || exit 1; exec sleep 999")
+        calls = [f"nc -w 2 {each.address} {each.port} </dev/null || true" for each in (outside, allowed)]
+        commands = {"prepare": [{"in": "caller", "run": run} for run in (*calls, "mkdir /tmp/prepared")],
+                    "check": {"in": "caller", "run": "test -e /tmp/prepared"}}
+        with self.system.open("a") as system:
+            system.write(f"allow: ['{allowed.address}:{allowed.port}']\ncommands: {json.dumps(commands)}\n")
+        self.assertIn("`check` held", self.run_shop(0, NO_FAULTS))
+        self.assertEqual((outside.connections, allowed.connections), (0, 1))
+
     def test_crash_loop_after_a_kill_is_invalid(self):
         self.add_caller("test -e /tmp/lock && exit 1; touch /tmp/lock; exec sleep 999")
         said = self.run_shop(1, NO_FAULTS + "expect: {recovery: 10s}\n"

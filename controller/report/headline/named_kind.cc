@@ -85,6 +85,8 @@ constexpr std::array kRows = {
     Row{"duplicated", {"duplicate", ""}},
     Row{"duplicate", {"duplicate", ""}},
     Row{"half-done", {"half-done write", ""}},
+    Row{"wrong-value", {"wrong value", ""}},
+    Row{"leftover", {"leftover row", ""}},
     Row{"broken-invariant", {"broken invariant", ""}},
     Row{"unexpected", {"thin-air read", ""}},
     Row{"phantom", {"thin-air read", ""}},

@@ -31,6 +31,8 @@ namespace ordeal::commands {
 static void json_fields(JsonFields& json, CountRequest& request) {
   json.field("last", request.last);
   json.field("places", request.places);
+  json.field("watched", request.watched);
+  json.field("values", request.values);
   json.field("all_tables", request.all_tables);
   json.field("all_rows", request.all_rows);
   json.field("surveys", request.surveys);
@@ -76,16 +78,6 @@ Value::Map outcome_of(const CommandResult& result) {
   return answer;
 }
 
-/// Adds a write to a list of [first, last, count].
-void add_to_runs(Value::List& runs, std::int64_t number, std::int64_t count) {
-  Value::List* last = runs.empty() ? nullptr : runs.back().as_list();
-  if (last != nullptr && (*last)[1] == Value(number - 1) && (*last)[2] == Value(count)) {
-    (*last)[1] = number;
-  } else {
-    runs.emplace_back(Value::List{number, number, count});
-  }
-}
-
 std::string connect_to(const std::string& address, const std::string& port, Duration timeout) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
@@ -106,7 +98,7 @@ class CommandClient {
   CommandClient(std::string file, Settings settings)
       : file_(std::move(file)),
         settings_(std::move(settings)),
-        databases_(DatabaseAccess(environment_, settings_.scratch)) {}
+        databases_(ContainerShell(environment_, settings_.scratch)) {}
 
   Value::Map answer(const Value& request) {
     const std::string f = detail_text(request, "f");
@@ -198,15 +190,7 @@ class CommandClient {
     if (Status status = shell.has("read") ? try_command(shell, "read", end) : Status(); !status.ok())
       return status;
     if (Status status = databases_.survey(settings_, end); !status.ok()) return status;
-    std::set<std::string> places = databases_.places();
-    if (shell.has("read")) places.emplace(kReadPlace);
-    for (const auto& [place, count] : settings_.footprint) {
-      if (!places.contains(place))
-        return invalid_argument(fmt::format("`footprint` has '{}', which is neither a table nor `read`{}",
-                                            terminal_text(place),
-                                            did_you_mean(place, {places.begin(), places.end()})));
-    }
-    return {};
+    return databases_.check_statements(settings_);
   }
 
   /// Ordeal repeats this request until it succeeds.
@@ -313,28 +297,20 @@ class CommandClient {
     const Result<CountRequest> request = JsonFields::read<CountRequest>(
         asked != nullptr && asked->as_map() != nullptr ? *asked->as_map() : Value::Map());
     const MonotonicTime began = os::monotonic_now();
-    Found found;
+    FoundMarks found(settings_, *request);
     if (const Status counted = databases_.count(settings_, *request, deadline, found); !counted.ok())
       return outcome_of(counted.error().message);
-    Value::Map answer{{"database_ms", (os::monotonic_now() - began).ms()}};
-    Value::Map places;
-    for (auto& [place, counts] : found.marks) {
-      Value::List runs;
-      for (std::int64_t n = 1; n <= request->last; ++n) add_to_runs(runs, n, counts[n]);
-      places[place] = std::move(runs);
-    }
-    const bool reads = request->all_tables || std::ranges::count(request->places, kReadPlace) > 0;
+    Value::Map answer = found.answer();
+    answer["database_ms"] = (os::monotonic_now() - began).ms();
+    const bool reads = request->wants(kReadPlace);
     if (shell.has("read") && reads && !request->shows_rows) {
       const Result<CommandResult> absent = read_absent(shell, asked != nullptr ? *asked : Value(), deadline);
       if (absent.ok()) answer["absent"] = refusal_of(shell, *absent, 0);
       Result<Value::List> runs =
           absent.ok() ? read_marks(shell, *request, *absent, deadline) : absent.error();
       if (!runs.ok()) return ok_with(Value::Map{{"read_error", runs.error().message}});
-      places[kReadPlace] = *std::move(runs);
+      set_detail(answer["places"], kReadPlace, *std::move(runs));
     }
-    answer["places"] = std::move(places);
-    answer["rows"] = JsonFields::value_of(found.rows);
-    answer["stated"] = JsonFields::value_of(settings_.footprint);
     if (settings_.atomic) answer["atomic"] = true;
     return ok_with(std::move(answer));
   }

@@ -1,13 +1,12 @@
 #include "controller/systems/commands/databases.h"
 
+#include "checkers/formats/json_text.h"
 #include "common/user_text.h"
 #include "controller/run/command_terms.h"
-#include "controller/systems/commands/command_shell.h"
+#include "os/files.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include <fnmatch.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -15,29 +14,17 @@
 namespace ordeal::commands {
 namespace {
 
-constexpr std::uint64_t kLargeTableBytes = std::uint64_t{8} << 20U;
-/// With more rows than this above its oldest mark, a table's keys do not follow the order of its writes.
-constexpr std::int64_t kNewerRowsMax = 1000;
-constexpr std::size_t kRowsShownMax = 5;
-
-/// A pattern for tables, such as *log*, must not take a whole component or database with it.
-bool is_ignored(const Settings& settings, const std::string& name, bool is_table = false) {
-  return std::ranges::any_of(settings.ignore, [&](const std::string& pattern) {
-    const bool may_match = is_table || pattern.find('/') != std::string::npos;
-    return pattern == name || (may_match && ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0);
-  });
-}
-
 /// "db/shop", or "web/app.db".
 std::string full_name(const Database& database) {
   const std::string own = std::filesystem::path(database.name).filename();
   return database.container.component + (own.empty() ? "" : "/") + own;
 }
 
-/// "db/shop.orders".
+/// "db/shop.orders", or "cache/order:*".
 std::string full_name(const Database& database, const Table& table) {
-  if (database.engine == Engine::kMysql)
-    return fmt::format("{}/{}.{}", full_name(database), table.schema, table.name);
+  if (database.name.empty())
+    return fmt::format("{}/{}{}{}", full_name(database), table.schema, table.schema.empty() ? "" : ".",
+                       table.name);
   const bool is_usual = table.schema == "public" || table.schema == "main";
   return fmt::format("{}.{}{}", full_name(database), is_usual ? "" : table.schema + ".", table.name);
 }
@@ -55,124 +42,152 @@ Error too_large(const std::string& name, std::uint64_t bytes, const std::string&
       terminal_text(name), bytes >> 20U, kDatabaseBytesMax >> 20U, terminal_text(largest)));
 }
 
-std::set<std::int64_t> marks_in(const std::string& text, const std::string& prefix) {
-  std::set<std::int64_t> numbers;
-  find_marks(text, prefix, [&](std::int64_t number) { numbers.insert(number); });
-  return numbers;
-}
-
-std::string row_text(const Table& table, const Fields& row) {
-  std::string text;
-  for (std::size_t i = 0; i < table.columns.size() && kFirstColumn + i < row.size(); ++i) {
-    const std::string& value = row[kFirstColumn + i];
-    if (value.empty() || value == "NULL") continue;
-    const std::string shown = terminal_text(value, 80);
-    text += fmt::format("{}{}={}", text.empty() ? "" : ", ", terminal_text(table.columns[i].name),
-                        value.size() > 80 ? shown.substr(0, shown.rfind(" (")) : shown);
-  }
-  return text;
-}
-
-void add_rows(const Table& table, const std::vector<Fields>& rows, const std::string& prefix,
-              const CountRequest& request, Found& found) {
-  for (const Fields& row : rows) {
-    // A parent may name its latest child, so a row that has marks of its own belongs to those alone.
-    std::set<std::int64_t> numbers = marks_in(row[kOwnText], prefix);
-    if (numbers.empty()) numbers = marks_in(row[kParentsText], prefix);
-    for (const std::int64_t number : numbers) {
-      ++found.marks[table.place][number];
-      if (!request.shows_rows || std::ranges::count(request.marks, number) == 0) continue;
-      std::vector<std::string>& shown = found.rows[std::to_string(number)][table.place];
-      if (shown.size() < kRowsShownMax) shown.push_back(row_text(table, row));
-    }
-  }
-}
-
 /// To find these again would read each large table twice.
 void keep_findings(const std::vector<Table>& old, std::vector<Table>& tables) {
   for (Table& table : tables) {
-    const auto same = std::ranges::find(old, table.place, &Table::place);
-    if (same == old.end() || table.place.empty()) continue;
-    table.holds_marks = same->holds_marks;
-    if (table.key() != nullptr) table.floor = same->floor;
+    const auto same = std::ranges::find_if(
+        old, [&](const Table& each) { return each.name == table.name && each.schema == table.schema; });
+    if (same == old.end()) continue;
+    table.found = same->found;
+    if (!table.columns.empty() && table.key() == nullptr) table.found.floor.reset();
   }
 }
 
 }  // namespace
 
+Status Databases::add_source(const Database& database, bool is_required, const Settings& settings) {
+  const std::string name = full_name(database);
+  const auto is_same_file = [&](const Source& other) {
+    return !database.inode.empty() && other.database.inode == database.inode &&
+           other.database.container.component != database.container.component &&
+           std::filesystem::path(other.database.name).filename() ==
+               std::filesystem::path(database.name).filename();
+  };
+  if (is_ignored(settings, name)) return {};
+  if (std::ranges::any_of(sources_, is_same_file)) return sources_.push_back({database, {}}), Status();
+  if (database.bytes > kDatabaseBytesMax) return too_large(name, database.bytes, name);
+  Result<std::vector<Table>> tables = database.reader->list_tables(database);
+  if (tables.ok()) return sources_.push_back({database, *std::move(tables), is_required}), Status();
+  // Many images hold some file of SQLite that has nothing to do with the writes.
+  if (is_required && (database.inode.empty() || tables.error().code != ErrorCode::kNotFound))
+    return unreadable(name, tables.error());
+  unread_[name] = tables.error().message;
+  return {};
+}
+
 Status Databases::survey_container(const Container& container, const Settings& settings) {
-  const Result<std::vector<Database>> databases = access_.find(container);
-  if (!databases.ok()) return unreadable(container.component, databases.error());
-  for (const Database& database : *databases) {
-    const std::string name = full_name(database);
-    const auto is_same_file = [&](const Source& other) {
-      return !database.inode.empty() && other.database.inode == database.inode &&
-             other.database.container.component != container.component &&
-             std::filesystem::path(other.database.name).filename() ==
-                 std::filesystem::path(database.name).filename();
-    };
-    if (is_ignored(settings, name) || std::ranges::any_of(sources_, is_same_file)) continue;
-    if (database.bytes > kDatabaseBytesMax) return too_large(name, database.bytes, name);
-    const Result<std::vector<Fields>> schema = access_.query(database, schema_query(database.engine));
-    // Many images hold some file of SQLite that has nothing to do with the writes.
-    if (!schema.ok() && database.engine == Engine::kSqlite && schema.error().code == ErrorCode::kNotFound) {
-      left_out_.insert(
-          fmt::format("{} is not read, because {}", terminal_text(name), schema.error().message));
-      continue;
+  Result<Sighting> sighting = shell_.look_at(container);
+  if (!sighting.ok() && sighting.error().code != ErrorCode::kNotFound)
+    return unreadable(container.component, sighting.error());
+  if (!sighting.ok()) return unread_[container.component] = "its image has no shell", Status();
+  const auto is_usual = [&](const std::string& port, const Reader* except) {
+    return std::ranges::any_of(
+        readers_, [&](const auto& each) { return each.get() != except && each->traits().port == port; });
+  };
+  // The application itself must get no stray requests.
+  if (const auto entry = settings.options.find("port");
+      entry != settings.options.end() && !is_usual(entry->second, nullptr))
+    sighting->ports.erase(entry->second);
+  bool has_sql_server = false;
+  for (const std::unique_ptr<Reader>& reader : readers_) {
+    const bool is_file = reader->traits().port.empty();
+    if (is_file && has_sql_server) continue;
+    Sighting own = *sighting;
+    std::erase_if(own.ports, [&](const std::string& port) { return is_usual(port, reader.get()); });
+    const std::set<std::string> offered = own.ports;
+    const Result<std::vector<Database>> databases = reader->find(container, own);
+    std::erase_if(sighting->ports, [&](const std::string& port) {
+      return offered.contains(port) && !own.ports.contains(port);
+    });
+    const bool is_required = is_file || reader->is_named_in(own);
+    if (!databases.ok() && is_required) return unreadable(container.component, databases.error());
+    if (!databases.ok()) unread_[container.component] = databases.error().message;
+    for (const Database& database : databases.ok() ? *databases : std::vector<Database>()) {
+      if (Status added = add_source(database, is_required, settings); !added.ok()) return added;
+      has_sql_server = has_sql_server || !is_file;
     }
-    if (!schema.ok()) return unreadable(name, schema.error());
-    if (!schema->empty()) sources_.push_back({database, parse_schema(*schema)});
   }
   return {};
 }
 
-/// A table is known by its own name, unless another one has the same.
+/// The rows of a replica that is left out would be missing from the sum.
+Status Databases::check_replicas(const Settings& settings) {
+  for (const Source& source : std::vector(sources_)) {
+    const Database& database = source.database;
+    const auto lacks_it = [&](const Container& replica) {
+      return replica.component == database.container.component &&
+             std::ranges::none_of(sources_, [&](const Source& each) {
+               return each.database.container == replica && each.database.reader == database.reader &&
+                      (!each.tables.empty() || !database.reader->traits().has_schema);
+             });
+    };
+    const bool is_empty = source.tables.empty() && database.reader->traits().has_schema;
+    if (!database.inode.empty() || is_empty || std::ranges::none_of(settings.containers, lacks_it)) continue;
+    const Error error{ErrorCode::kUnavailable, "a replica has no server or no tables"};
+    if (source.is_required) return unreadable(database.container.component, error);
+    unread_.emplace(database.container.component, error.message);
+    std::erase_if(sources_, [&](const Source& each) { return each.database == database; });
+  }
+  return {};
+}
+
+/// A table is known by its own name, unless another one has the same. A collection yields its name to a
+/// table.
 void Databases::name_places(const Settings& settings) {
   std::map<std::string, std::set<std::string>> full_names{{kReadPlace, {kReadPlace}}};
-  for (const Source& source : sources_) {
-    for (const Table& table : source.tables) full_names[table.name].insert(full_name(source.database, table));
-  }
-  for (Source& source : sources_) {
-    for (Table& table : source.tables) {
-      const std::string full = full_name(source.database, table);
-      if (!is_ignored(settings, table.name, /*is_table=*/true) && !is_ignored(settings, full))
-        table.place = terminal_text(full_names[table.name].size() == 1 ? table.name : full);
-    }
+  for (const auto& [full, place] : kept_names_) full_names[place].insert(full);
+  for (const bool has_schema : {true, false}) {
+    const auto each_table = [&](const std::function<void(Table&, const std::string&)>& act) {
+      for (Source& source : sources_) {
+        if (source.database.reader->traits().has_schema != has_schema) continue;
+        for (Table& table : source.tables) act(table, full_name(source.database, table));
+      }
+    };
+    each_table([&](const Table& table, const std::string& full) {
+      if (!table.schema.empty()) full_names[terminal_text(table.name)].insert(full);
+    });
+    each_table([&](Table& table, const std::string& full) {
+      const bool is_unique = !table.schema.empty() && full_names[terminal_text(table.name)].size() == 1;
+      table.place =
+          kept_names_.contains(full) ? kept_names_.at(full) : terminal_text(is_unique ? table.name : full);
+      if (is_ignored(settings, table.name, /*is_table=*/true) || is_ignored(settings, full))
+        table.place.clear();
+    });
   }
 }
 
-Status Databases::check_sizes() const {
-  for (const Source& source : sources_) {
+Status Databases::check_sizes() {
+  for (auto source = sources_.begin(); source != sources_.end();) {
     std::uint64_t bytes = 0;
     const Table* largest = nullptr;
-    for (const Table& table : source.tables) {
-      if (table.place.empty()) continue;
+    for (const Table& table : source->tables) {
+      if (table.place.empty() || (!table.hidden.empty() && table.columns.empty())) continue;
       bytes += table.bytes;
       if (largest == nullptr || table.bytes > largest->bytes) largest = &table;
     }
-    if (largest != nullptr && bytes > kDatabaseBytesMax)
-      return too_large(full_name(source.database), bytes, largest->place);
+    if (largest == nullptr || bytes <= kDatabaseBytesMax) {
+      ++source;
+      continue;
+    }
+    const Error error = too_large(full_name(source->database), bytes, largest->place);
+    if (source->is_required) return error;
+    unread_[full_name(source->database)] = error.message;
+    source = sources_.erase(source);
   }
   return {};
 }
 
 Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
-  access_.set_deadline(deadline);
+  shell_.set_deadline(deadline);
   surveyed_.reset();
-  knows_marked_tables_ = false;
+  unread_.clear();
   const std::vector<Source> before_survey = std::exchange(sources_, {});
-  std::map<std::string, std::set<bool>> has_server;  // by component
   for (const Container& container : settings.containers) {
     if (is_ignored(settings, container.component)) continue;
-    const std::size_t before = sources_.size();
     if (Status status = survey_container(container, settings); !status.ok()) return status;
-    std::set<bool>& answers = has_server[container.component];
-    answers.insert(sources_.size() > before && sources_.back().database.engine != Engine::kSqlite);
-    // Its rows would be missing from the sum.
-    if (answers.size() > 1)
-      return unreadable(container.component,
-                        {ErrorCode::kUnavailable, "a replica has no server or no tables"});
   }
+  if (Status whole = check_replicas(settings); !whole.ok()) return whole;
+  load_names();
   name_places(settings);
   for (Source& source : sources_) {
     const auto old = std::ranges::find(before_survey, source.database, &Source::database);
@@ -184,17 +199,18 @@ Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
 }
 
 std::vector<std::string> Databases::describe() const {
-  std::set<std::string> sentences = left_out_;
-  for (const Source& source : sources_) {
-    const auto count =
-        std::ranges::count_if(source.tables, [](const Table& each) { return !each.place.empty(); });
-    sentences.insert(fmt::format("Ordeal looks for marks in {} of {} ({})", plural(count, "table"),
-                                 terminal_text(full_name(source.database)),
-                                 engine_name(source.database.engine)));
-  }
+  std::set<std::string> sentences;
+  for (const auto& [name, why] : unread_)
+    sentences.insert(fmt::format("{} is not read: {}", terminal_text(name), why));
   std::set<std::string> ignored;
-  for (const Source& source : sources_) {
-    for (const Table& table : source.tables) {
+  for (const auto& [database, tables, is_required, is_scanned] : sources_) {
+    const Reader::Traits& traits = database.reader->traits();
+    const auto count = std::ranges::count_if(tables, [](const Table& each) { return !each.place.empty(); });
+    if (!tables.empty() || !traits.has_schema)
+      sentences.insert(fmt::format("Ordeal looks for marks in {}{} ({})",
+                                   traits.has_schema ? plural(count, "table") + " of " : "",
+                                   terminal_text(full_name(database)), traits.name));
+    for (const Table& table : tables) {
       if (table.place.empty()) ignored.insert(terminal_text(table.name));
     }
   }
@@ -202,92 +218,161 @@ std::vector<std::string> Databases::describe() const {
   return {sentences.begin(), sentences.end()};
 }
 
-std::set<std::string> Databases::places() const {
-  std::set<std::string> names;
+bool Databases::has_place(const Source& source, const std::string& place) const {
+  if (std::ranges::count(source.tables, place, &Table::place) > 0) return true;
+  const std::string own = full_name(source.database) + "/";
+  const auto was_here = [&](const auto& kept) { return kept.second == place && kept.first.starts_with(own); };
+  return !source.database.reader->traits().has_schema &&
+         (place.starts_with(own) || std::ranges::any_of(kept_names_, was_here));
+}
+
+Status Databases::check_statements(const Settings& settings) const {
+  std::map<std::string, const Table*> tables;
+  if (settings.commands.contains("read")) tables[kReadPlace] = nullptr;
   for (const Source& source : sources_) {
-    for (const Table& table : source.tables) names.insert(table.place);
+    for (const Table& table : source.tables) tables[table.place] = &table;
   }
-  names.erase("");
-  return names;
-}
-
-Status Databases::find_floor(const Database& database, Table& table, const std::vector<Fields>& rows) {
-  if (table.floor || table.bytes < kLargeTableBytes || table.key() == nullptr || rows.empty()) return {};
-  std::int64_t oldest = INT64_MAX;
-  for (const Fields& row : rows) oldest = std::min(oldest, integer_in(row[kKey]).value_or(INT64_MIN + 1));
-  const Result<std::vector<Fields>> newer =
-      access_.query(database, newer_rows_query(database.engine, table, oldest));
-  if (!newer.ok()) return newer.error();
-  if (!newer->empty() && integer_in(newer->front().front()).value_or(INT64_MAX) <= kNewerRowsMax)
-    table.floor = oldest;
+  tables.erase("");
+  const auto check_place = [&](const char* key, const std::string& place) -> Status {
+    // A collection may come only with its first document.
+    const auto may_have = [&](const Source& each) {
+      return has_place(each, place) || each.database.reader->traits().kind == kLenientPlace;
+    };
+    if (tables.contains(place) || std::ranges::any_of(sources_, may_have)) return {};
+    std::vector<std::string_view> names;
+    for (const auto& each : tables) names.emplace_back(each.first);
+    return invalid_argument(fmt::format("`{}` has '{}', which is neither a table nor `read`{}", key,
+                                        terminal_text(place), did_you_mean(place, names)));
+  };
+  for (const auto& [place, count] : settings.footprint) {
+    if (Status known = check_place("footprint", place); !known.ok()) return known;
+  }
+  for (const auto& [place, columns] : settings.values) {
+    if (Status known = check_place("values", place); !known.ok()) return known;
+    const Table* table = tables.contains(place) ? tables.at(place) : nullptr;
+    std::vector<std::string_view> names;
+    for (std::size_t i = 0; table != nullptr && i < table->columns.size(); ++i)
+      names.emplace_back(table->columns[i].name);
+    for (const auto& stated : columns) {
+      const std::string& column = stated.first;
+      if (!names.empty() &&
+          std::ranges::count(names, column) + std::ranges::count(names, column.substr(0, column.find('.'))) ==
+              0)
+        return invalid_argument(fmt::format("`values` has '{}', which is not a column of {}{}",
+                                            terminal_text(column), terminal_text(place),
+                                            did_you_mean(column, names)));
+    }
+  }
   return {};
 }
 
-Status Databases::count_in(Source& source, const Scan& scan, const CountRequest& request, Found& found) {
-  std::vector<Table>& tables = source.tables;
-  std::map<std::size_t, std::vector<Fields>> rows;
-  std::set<std::size_t> due;
-  for (std::size_t i = 0; i < tables.size(); ++i) {
-    const bool is_asked = request.all_tables || std::ranges::count(request.places, tables[i].place) > 0;
-    if (!tables[i].place.empty() && (is_asked || !knows_marked_tables_)) due.insert(i);
-  }
-  // A table that turns out to hold marks has its children read once more, with a join.
-  while (!due.empty()) {
-    std::string sql;
-    for (const std::size_t i : std::exchange(due, {})) {
-      sql += scan_query(source.database.engine, tables, i, scan);
-      rows[i].clear();
-    }
-    Result<std::vector<Fields>> output = access_.query(source.database, sql);
-    if (!output.ok()) return output.error();
-    for (Fields& row : *output) {
-      const auto index = static_cast<std::size_t>(integer_in(row.front()).value_or(-1));
-      if (row.size() < kFirstColumn || !rows.contains(index))
-        return Error{ErrorCode::kUnavailable, "its client program printed something other than rows"};
-      const bool is_new = !tables[index].holds_marks && !marks_in(row[kOwnText], scan.prefix).empty();
-      tables[index].holds_marks = tables[index].holds_marks || is_new;
-      rows[index].push_back(std::move(row));
-      for (const auto& each : rows) {
-        if (is_new && std::ranges::count(tables[each.first].keys, index, &ForeignKey::parent) > 0)
-          due.insert(each.first);
-      }
+void Databases::load_names() {
+  const Result<std::string> text = os::read_file(shell_.scratch() + "/places.json");
+  if (const Result<Value> json = parse_json(text.ok() ? *text : ""); json.ok() && json->as_map() != nullptr)
+    kept_names_ = JsonFields::member<decltype(kept_names_)>(*json->as_map(), "places");
+}
+
+Status Databases::keep_names(const FoundMarks& found) {
+  load_names();
+  const std::size_t before = kept_names_.size();
+  for (const Source& source : sources_) {
+    for (const Table& table : source.tables) {
+      if (found.has_marks(table.place) && !table.schema.empty())
+        kept_names_.emplace(full_name(source.database, table), table.place);
     }
   }
-  for (const auto& [index, its] : rows) {
-    if (request.all_tables || std::ranges::count(request.places, tables[index].place) > 0)
-      add_rows(tables[index], its, scan.prefix, request, found);
-    if (Status status = request.all_tables ? find_floor(source.database, tables[index], its) : Status();
-        !status.ok())
-      return status;
+  if (kept_names_.size() == before) return {};
+  return os::replace_file(shell_.scratch() + "/places.json",
+                          print_json(Value::Map{{"places", JsonFields::value_of(kept_names_)}}),
+                          os::Durable::kNo);
+}
+
+Result<std::vector<Row>> Databases::scan(Source& source, const Settings& settings,
+                                         const CountRequest& request) {
+  Reader& reader = *source.database.reader;
+  if (reader.traits().kind == kLenientPlace) {
+    Result<std::vector<Table>> now = reader.list_tables(source.database);
+    if (!now.ok()) return now.error();
+    keep_findings(std::exchange(source.tables, *std::move(now)), source.tables);
+    name_places(settings);
   }
-  return {};
+  Scan scan{settings.mark_prefix, {}, request.all_rows, request.all_tables};
+  for (std::size_t i = 0; i < source.tables.size(); ++i) {
+    // Only a scan of all tables shows which of them lead to marks.
+    const bool is_needed = !source.is_scanned && reader.traits().has_schema;
+    if (!source.tables[i].place.empty() && (request.wants(source.tables[i].place) || is_needed))
+      scan.due.insert(i);
+  }
+  const std::size_t known = source.tables.size();
+  Result<std::vector<Row>> rows = reader.scan(source.database, source.tables, scan);
+  source.is_scanned = rows.ok();
+  if (source.tables.size() > known) name_places(settings);
+  return rows;
+}
+
+void Databases::list_unread(const Settings& settings, const Unread& failed, FoundMarks& found) const {
+  Unread all = unread_;
+  all.insert(failed.begin(), failed.end());
+  std::set<std::string> silent;
+  for (const Container& container : settings.containers) {
+    if (!is_ignored(settings, container.component)) silent.insert(container.component);
+  }
+  for (const Source& source : sources_) {
+    silent.erase(source.database.container.component);
+    for (const Table& table : source.tables) {
+      if (!table.hidden.empty() && !table.place.empty()) all["the table " + table.place] = table.hidden;
+    }
+  }
+  if (const auto read = settings.commands.find("read"); read != settings.commands.end()) {
+    silent.erase(read->second.component);
+    all.erase(read->second.component);
+  }
+  for (const auto& [name, why] : all) silent.erase(name.substr(0, name.find('/')));
+  found.set_unread(std::move(all), silent);
 }
 
 Status Databases::count(const Settings& settings, const CountRequest& request, MonotonicTime deadline,
-                        Found& found) {
-  access_.set_deadline(deadline);
+                        FoundMarks& found) {
+  shell_.set_deadline(deadline);
   if (Status status =
           surveyed_ == settings.containers && !request.surveys ? Status() : survey(settings, deadline);
       !status.ok())
     return status;
-  const std::set<std::string> known = places();
-  Status status;
-  for (const std::string& place : request.places) {
-    if (place == kReadPlace) continue;
-    found.marks[place];
-    // No answer is not the same as no marks.
-    if (!known.contains(place))
-      status = Error{ErrorCode::kUnavailable, fmt::format("no database has the table {} now", place)};
-  }
+  // After a failure, the schema may have changed.
+  std::optional<std::vector<Container>> surveyed = std::exchange(surveyed_, std::nullopt);
+  std::map<const Source*, std::vector<Row>> scanned;
+  Unread failed;
   for (Source& source : sources_) {
-    if (!status.ok()) break;
-    status = count_in(source, {settings.mark_prefix, request.all_rows, request.shows_rows}, request, found);
-    if (!status.ok()) status = unreadable(full_name(source.database), status.error());
+    const auto is_here = [&](const std::string& place) { return has_place(source, place); };
+    const bool is_checked = std::ranges::any_of(request.places, is_here);
+    if (!request.all_tables && !is_checked && std::ranges::none_of(request.watched, is_here)) continue;
+    Result<std::vector<Row>> rows = scan(source, settings, request);
+    if (!rows.ok() && (source.is_required || is_checked))
+      return unreadable(full_name(source.database), rows.error());
+    if (!rows.ok()) failed[full_name(source.database)] = rows.error().message;
+    if (rows.ok()) scanned[&source] = *std::move(rows);
   }
-  knows_marked_tables_ = status.ok();
-  // The schema may have changed.
-  if (!status.ok()) surveyed_.reset();
-  return status;
+  for (const auto& [source, rows] : scanned) {
+    if (failed.contains(full_name(source->database))) continue;
+    for (const std::vector<std::string>* places : {&request.places, &request.watched}) {
+      for (const std::string& place : *places) {
+        if (has_place(*source, place)) found.add_place(place);
+      }
+    }
+    for (const Row& row : rows) {
+      const Table& table = source->tables[row.table];
+      if (!table.place.empty() && request.wants(table.place))
+        found.add(table.place, table.expires ? kExpiringPlace : source->database.reader->traits().kind, row);
+    }
+  }
+  for (const std::string& place : request.places) {
+    // No answer is not the same as no marks.
+    if (place != kReadPlace && !found.has_place(place))
+      return Error{ErrorCode::kUnavailable, fmt::format("no database has the table {} now", place)};
+  }
+  surveyed_ = std::move(surveyed);
+  list_unread(settings, failed, found);
+  return keep_names(found);
 }
 
 }  // namespace ordeal::commands

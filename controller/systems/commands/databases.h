@@ -1,62 +1,58 @@
 #pragma once
-// Counts marks in the tables of all databases of the private copy. A table is one place, also if its
-// component has several replicas: their rows add up, which gives each write the same sum with standbys and
-// with shards.
+// Counts marks in all stores of the private copy, and names those that it cannot read. A table is one place,
+// also if its component has several replicas: their rows add up, which gives each write the same sum with
+// standbys and with shards.
 
-#include "controller/systems/commands/database_access.h"
-
-#include <set>
+#include "controller/systems/commands/found_marks.h"
+#include "controller/systems/commands/reader.h"
 
 namespace ordeal::commands {
 
-/// What one count has found.
-struct Found {
-  std::map<std::string, std::map<std::int64_t, std::int64_t>> marks;  ///< by place, and by the mark's number
-  /// By the mark's number, and by place. Only for the report.
-  std::map<std::string, std::map<std::string, std::vector<std::string>>> rows;
-};
-
-struct CountRequest {
-  std::int64_t last = 0;            ///< the highest number of a mark
-  std::vector<std::string> places;  ///< to count in any case
-  bool all_tables = false;
-  bool all_rows = false;            ///< false: large tables may be read from their floor on
-  std::vector<std::int64_t> marks;  ///< for a `read` that takes one at a time, and whose rows are shown
-  bool shows_rows = false;
-  bool surveys = false;  ///< again
-};
-
 class Databases {
  public:
-  explicit Databases(DatabaseAccess access) : access_(std::move(access)) {}
+  explicit Databases(ContainerShell shell) : shell_(std::move(shell)) {}
 
   /// Finds the databases and their tables. kInvalidArgument: trying again will not help.
   [[nodiscard]] Status survey(const Settings& settings, MonotonicTime deadline);
-  /// A sentence for each database that is read or left out. Requires: a survey has succeeded.
+  /// A sentence for each database that is read. Requires: a survey has succeeded.
   [[nodiscard]] std::vector<std::string> describe() const;
-  [[nodiscard]] std::set<std::string> places() const;
+  /// kInvalidArgument: `footprint` or `values` names a place or a column that cannot exist.
+  [[nodiscard]] Status check_statements(const Settings& settings) const;
 
   /// Surveys first if it has to.
   [[nodiscard]] Status count(const Settings& settings, const CountRequest& request, MonotonicTime deadline,
-                             Found& found);
+                             FoundMarks& found);
 
  private:
   struct Source {
     Database database;
     std::vector<Table> tables;
+    bool is_required = false;  ///< the run cannot go on if it is not readable
+    bool is_scanned = false;   ///< all of its tables, since the survey
   };
+  using Unread = std::map<std::string, std::string>;  ///< why, by name
 
   [[nodiscard]] Status survey_container(const Container& container, const Settings& settings);
+  [[nodiscard]] Status add_source(const Database& database, bool is_required, const Settings& settings);
+  [[nodiscard]] Status check_replicas(const Settings& settings);
   void name_places(const Settings& settings);
-  [[nodiscard]] Status check_sizes() const;
-  [[nodiscard]] Status count_in(Source& source, const Scan& scan, const CountRequest& request, Found& found);
-  [[nodiscard]] Status find_floor(const Database& database, Table& table, const std::vector<Fields>& rows);
+  [[nodiscard]] Status check_sizes();
+  [[nodiscard]] Result<std::vector<Row>> scan(Source& source, const Settings& settings,
+                                              const CountRequest& request);
+  /// Whether this place is in the source, or would be if it had rows.
+  [[nodiscard]] bool has_place(const Source& source, const std::string& place) const;
+  void list_unread(const Settings& settings, const Unread& failed, FoundMarks& found) const;
+  void load_names();
+  [[nodiscard]] Status keep_names(const FoundMarks& found);
 
-  DatabaseAccess access_;
+  ContainerShell shell_;
+  std::vector<std::unique_ptr<Reader>> readers_ = make_readers(shell_);
   std::optional<std::vector<Container>> surveyed_;
-  bool knows_marked_tables_ = false;
   std::vector<Source> sources_;
-  std::set<std::string> left_out_;  ///< sentences
+  Unread unread_;
+  /// The place of each table that has had marks, by its full name. A file shares this with the run's other
+  /// programs, so that no table that comes later changes it.
+  std::map<std::string, std::string> kept_names_;
 };
 
 }  // namespace ordeal::commands

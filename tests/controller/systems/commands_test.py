@@ -105,6 +105,22 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         self.run_toy(2, {"test": suite}, "this also happens without faults", "may have left data")
         self.assertIn("File exists", self.stored("control/history.jsonl"))
 
+    def test_a_broken_invariant_fails_the_first_round_after_which_it_is_broken(self):
+        check = 'curl -fs "$URL/check" || echo "<b>drift</b>"'
+        events = [{"round": number, "at": "0s", "for": "300ms", "fault": kind}
+                  for number, kind in enumerate(("pause", "kill", "pause"), 1)]
+        plan = {"time_limit": "60s", "expect": {"recovery": "2s", "operations": 3}, "faults": {"events": events}}
+        self.run_toy(1, {"prepare": "mkdir once", "write": WRITE, "read": READ, "footprint": {"read": 1},
+                         "check": check}, "Broken invariant", "still printed: <b>drift</b>", mode="breaks",
+                     plan=plan)
+        rounds = json.loads(self.stored("verdict.json"))["rounds"]
+        self.assertEqual([each["outcome"] for each in rounds], ["passed", "failed", "inconclusive"])
+        self.assertNotIn("<b>drift", self.stored("report.html"))
+
+    def test_a_check_that_cannot_be_made_accuses_nobody(self):
+        self.run_toy(2, {"write": WRITE, "read": READ, "footprint": {"read": 1},
+                         "check": 'curl -fsS "$URL/check"'}, "`check` could not be made", mode="breaks")
+
     def test_a_single_failed_read_is_repeated(self):
         read = 'echo >> reads; test $(($(wc -l < reads) % 7)) != 0; curl -fsS "$URL/$MARK"'
         self.run_toy(0, {"write": WRITE, "read": read, "footprint": {"read": 1}})
@@ -127,7 +143,7 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         self.run_toy(254, {"read": READ}, "lacks `write` or `test`")
         self.run_toy(254, {"write": WRITE, "raed": READ}, "Did you mean 'read'")
         self.run_toy(254, {"write": WRITE, "read": READ}, "client does not apply", client=["true"])
-        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": 0}}, "from 1")
+        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": -1}}, "must be the number of marks")
 
 
 class Long(Commands):
