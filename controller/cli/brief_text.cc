@@ -222,7 +222,9 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
   for (const std::string& reason : texts_of(verdict.vacuous))
     out += fmt::format("vacuous: {}\n", terminal_text(reason, 2000));
   out += report::unchecked_text(verdict.unchecked);
-  return fit_output(verdict.without_known ? out + report::known_words(verdict) + "\n" : out);
+  if (verdict.without_known) out += report::known_words(verdict) + "\n";
+  // Not wrapped, because its lines are copied into system.yaml.
+  return report::differences_text(verdict.findings) + fit_output(out);
 }
 
 }  // namespace ordeal::cli

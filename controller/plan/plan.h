@@ -117,6 +117,8 @@ struct SystemPlan {
   bool replaces_workload = false;
   /// The symptoms that do not set the exit code. By system.yaml.
   std::vector<KnownSymptom> known = {};
+  /// It has an invariant, the command `check`. By system.yaml.
+  bool has_check = false;
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 

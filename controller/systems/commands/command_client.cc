@@ -6,6 +6,7 @@
 #include "common/duration.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/clients/program_client.h"
 #include "controller/run/command_terms.h"
 #include "controller/run/same_error.h"
 #include "controller/systems/commands/command_shell.h"
@@ -31,6 +32,8 @@ namespace ordeal::commands {
 static void json_fields(JsonFields& json, CountRequest& request) {
   json.field("last", request.last);
   json.field("places", request.places);
+  json.field("watched", request.watched);
+  json.field("values", request.values);
   json.field("all_tables", request.all_tables);
   json.field("all_rows", request.all_rows);
   json.field("surveys", request.surveys);
@@ -46,6 +49,7 @@ constexpr std::chrono::milliseconds kReadPauseMin(25);
 constexpr std::chrono::milliseconds kReadPauseMax(800);
 constexpr std::size_t kTestOutputBytesMax = 8000;
 constexpr std::size_t kReplyBytesMax = 2000;
+constexpr std::size_t kWitnessBytesMax = 2000;
 /// The first `setup` ends this much before Ordeal's own wait, so that its message is the one that counts.
 constexpr Duration kBeforeStartLimit = milliseconds(800);
 
@@ -75,16 +79,6 @@ Value::Map outcome_of(const CommandResult& result) {
   return answer;
 }
 
-/// Adds a write to a list of [first, last, count].
-void add_to_runs(Value::List& runs, std::int64_t number, std::int64_t count) {
-  Value::List* last = runs.empty() ? nullptr : runs.back().as_list();
-  if (last != nullptr && (*last)[1] == Value(number - 1) && (*last)[2] == Value(count)) {
-    (*last)[1] = number;
-  } else {
-    runs.emplace_back(Value::List{number, number, count});
-  }
-}
-
 std::string connect_to(const std::string& address, const std::string& port, Duration timeout) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
@@ -105,11 +99,14 @@ class CommandClient {
   CommandClient(std::string file, Settings settings)
       : file_(std::move(file)),
         settings_(std::move(settings)),
-        databases_(DatabaseAccess(take_environment(), settings_.scratch)) {}
+        databases_(ContainerShell(environment_, settings_.scratch)) {}
 
   Value::Map answer(const Value& request) {
     const std::string f = detail_text(request, "f");
-    const CommandShell shell(settings_, request);
+    // A container may have been replaced. Ignored: a command there then fails, and says so.
+    if (Result<Settings> latest = settings_.containers.empty() ? Error() : read_settings(file_); latest.ok())
+      settings_ = *std::move(latest);
+    const CommandShell shell(settings_, request, environment_);
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
     if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline));
@@ -117,6 +114,7 @@ class CommandClient {
       const Result<CommandResult> tried = read_absent(shell, request.member("value"), deadline);
       return outcome_of(tried.ok() ? "" : tried.error().message);
     }
+    if (f == kRunCheck) return check(shell, deadline);
     if (f == kReach) return outcome_of(reach(request, deadline));
     if (f == kSetUpAgain && shell.has("setup")) return outcome_of(shell.run("setup", "", deadline).error());
     if (f == kCountMarks) return count(shell, request.find("value"), deadline);
@@ -129,11 +127,25 @@ class CommandClient {
   }
 
  private:
+  [[nodiscard]] Value::Map check(const CommandShell& shell, MonotonicTime deadline) const {
+    const Command& command = settings_.commands.at(kCheckCommand);
+    const CommandResult result = shell.run(kCheckCommand, "", deadline);
+    std::string_view output = result.batch.output;
+    output.remove_suffix(output.size() - (output.find_last_not_of(" \t\r\n") + 1));
+    Value::Map value{
+        {"name", command_name(kCheckCommand, command)},
+        {"error", result.error()},
+        {"output", printable(env::mask_credentials(std::string(output.substr(0, kWitnessBytesMax))))}};
+    if (result.batch.is_missing) value["advice"] = missing_advice(command);
+    if (!result.is_bounded()) value["advice"] = "It must end by itself, within expect.recovery";
+    return ok_with(std::move(value));
+  }
+
   /// As the HTTP check does if the system has a `path`, and otherwise by a connection alone.
   [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) const {
     if (!settings_.options.contains("path"))
-      return connect_to(CommandShell(settings_, request).address(), settings_.options.at("port"),
-                        deadline - os::monotonic_now());
+      return connect_to(CommandShell(settings_, request, environment_).address(),
+                        settings_.options.at("port"), deadline - os::monotonic_now());
     std::vector<std::string> options = {"verify=no"};
     for (const auto& [name, value] : settings_.options) options.push_back(fmt::format("{}={}", name, value));
     Value get = request;
@@ -143,8 +155,10 @@ class CommandClient {
 
   /// kInvalidArgument: trying again will not help.
   [[nodiscard]] Status try_command(const CommandShell& shell, const std::string& name, MonotonicTime end) {
-    const CommandResult result =
-        shell.run(name, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
+    const Command& command =
+        name == "prepare" ? settings_.prepare.at(prepared_) : settings_.commands.at(name);
+    const CommandResult result = shell.run(
+        name, command, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
     // Without its output, which is often a token.
     if (name == "setup") set_up_calls_ = {Value::Map{{"command", result.command}}};
     // The history has no reads, so the steps of an export get this one as a function.
@@ -152,19 +166,19 @@ class CommandClient {
       read_call_ = Value::Map{{"command", fmt::format("read_mark() {{ {}; }}",
                                                       replace_all(result.command, "MARK= ", "MARK=$1 "))}};
     // A `read` may fail for a mark that does not exist.
-    if (result.ok() || (name == "read" && result.is_bounded && !result.batch.is_missing)) return {};
-    const std::string text = fmt::format("`{}` {}", name, result.error());
-    if (result.batch.is_missing)
-      return invalid_argument(text +
-                              ". Commands run on this machine, in a copy of the system's folder. Install "
-                              "the program, or correct its name");
-    if (!result.is_bounded && (name == "read" || os::monotonic_now() < end))
+    if (result.ok() || (name == "read" && result.is_bounded() && !result.batch.is_missing)) return {};
+    const std::string text = fmt::format("{} {}", command_name(name, command), result.error());
+    if (result.batch.is_missing) return invalid_argument(text + ". " + missing_advice(command));
+    if (!result.is_bounded() && (name == "read" || os::monotonic_now() < end))
       return invalid_argument(text + ". It must end by itself");
     return Error{ErrorCode::kUnavailable, text};
   }
 
   [[nodiscard]] Status try_all(const Value& request, MonotonicTime end) {
-    const CommandShell shell(settings_, request);
+    const CommandShell shell(settings_, request, environment_);
+    for (; prepared_ < settings_.prepare.size(); ++prepared_) {
+      if (Status status = try_command(shell, "prepare", end); !status.ok()) return status;
+    }
     if (Status status = shell.has("setup") ? try_command(shell, "setup", end) : Status(); !status.ok())
       return status;
     if (settings_.workload == kTestCommand) {
@@ -177,15 +191,7 @@ class CommandClient {
     if (Status status = shell.has("read") ? try_command(shell, "read", end) : Status(); !status.ok())
       return status;
     if (Status status = databases_.survey(settings_, end); !status.ok()) return status;
-    std::set<std::string> places = databases_.places();
-    if (shell.has("read")) places.emplace(kReadPlace);
-    for (const auto& [place, count] : settings_.footprint) {
-      if (!places.contains(place))
-        return invalid_argument(fmt::format("`footprint` has '{}', which is neither a table nor `read`{}",
-                                            terminal_text(place),
-                                            did_you_mean(place, {places.begin(), places.end()})));
-    }
-    return {};
+    return databases_.check_statements(settings_);
   }
 
   /// Ordeal repeats this request until it succeeds.
@@ -200,9 +206,12 @@ class CommandClient {
     const Status status = try_all(request, *setup_end_);
     if (status.ok()) {
       std::vector<std::string> notes = databases_.describe();
-      notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
+      if (std::ranges::any_of(settings_.commands,
+                              [](const auto& each) { return each.second.component.empty(); }))
+        notes.insert(notes.begin(), "the commands run on this machine, outside the isolation of the nodes");
       if (!read_call_.is_nil()) set_up_calls_.push_back(std::exchange(read_call_, {}));
-      return {{"type", "ok"}, {"note", fmt::to_string(fmt::join(notes, ". "))}, {"calls", set_up_calls_}};
+      const Value note = notes.empty() ? Value() : Value(fmt::to_string(fmt::join(notes, ". ")));
+      return {{"type", "ok"}, {"note", note}, {"calls", set_up_calls_}};
     }
     // The last try has little time, so what an earlier one said tells more.
     if (os::monotonic_now() < *setup_end_ || setup_error_.empty()) setup_error_ = status.error().message;
@@ -239,9 +248,9 @@ class CommandClient {
                                                   MonotonicTime deadline) const {
     CommandResult result = read_mark(shell, 0, deadline);
     // The first may have been refused by chance.
-    if (!result.ok() && result.is_bounded) result = read_mark(shell, 0, deadline);
+    if (!result.ok() && result.is_bounded()) result = read_mark(shell, 0, deadline);
     const std::string* usual = request.member("absent").as_string();
-    if (!result.is_bounded ||
+    if (!result.is_bounded() ||
         (!result.ok() && usual != nullptr && !is_same_error(*usual, refusal_of(shell, result, 0))))
       return Error{ErrorCode::kUnavailable, result.error()};
     return result;
@@ -273,7 +282,7 @@ class CommandClient {
         return !result.ok() &&
                !is_same_error(refusal_of(shell, result, number), refusal_of(shell, absent, 0));
       };
-      for (auto pause = kReadPauseMin; is_refused() && result.is_bounded && pause <= kReadPauseMax;
+      for (auto pause = kReadPauseMin; is_refused() && result.is_bounded() && pause <= kReadPauseMax;
            pause *= 2) {
         std::this_thread::sleep_for(pause);
         result = read_mark(shell, number, deadline);
@@ -290,40 +299,32 @@ class CommandClient {
   Value::Map count(const CommandShell& shell, const Value* asked, MonotonicTime deadline) {
     const Result<CountRequest> request = JsonFields::read<CountRequest>(
         asked != nullptr && asked->as_map() != nullptr ? *asked->as_map() : Value::Map());
-    const Result<Settings> latest = read_settings(file_);
-    if (!latest.ok()) return outcome_of(latest.error().message);
     const MonotonicTime began = os::monotonic_now();
-    Found found;
-    if (const Status counted = databases_.count(*latest, *request, deadline, found); !counted.ok())
+    FoundMarks found(settings_, *request);
+    if (const Status counted = databases_.count(settings_, *request, deadline, found); !counted.ok())
       return outcome_of(counted.error().message);
-    Value::Map answer{{"database_ms", (os::monotonic_now() - began).ms()}};
-    Value::Map places;
-    for (auto& [place, counts] : found.marks) {
-      Value::List runs;
-      for (std::int64_t n = 1; n <= request->last; ++n) add_to_runs(runs, n, counts[n]);
-      places[place] = std::move(runs);
-    }
-    const bool reads = request->all_tables || std::ranges::count(request->places, kReadPlace) > 0;
+    Value::Map answer = found.answer();
+    answer["database_ms"] = (os::monotonic_now() - began).ms();
+    const bool reads = request->wants(kReadPlace);
     if (shell.has("read") && reads && !request->shows_rows) {
       const Result<CommandResult> absent = read_absent(shell, asked != nullptr ? *asked : Value(), deadline);
       if (absent.ok()) answer["absent"] = refusal_of(shell, *absent, 0);
       Result<Value::List> runs =
           absent.ok() ? read_marks(shell, *request, *absent, deadline) : absent.error();
       if (!runs.ok()) return ok_with(Value::Map{{"read_error", runs.error().message}});
-      places[kReadPlace] = *std::move(runs);
+      set_detail(answer["places"], kReadPlace, *std::move(runs));
     }
-    answer["places"] = std::move(places);
-    answer["rows"] = JsonFields::value_of(found.rows);
-    answer["stated"] = JsonFields::value_of(settings_.footprint);
     if (settings_.atomic) answer["atomic"] = true;
     return ok_with(std::move(answer));
   }
 
   std::string file_;
   Settings settings_;
+  std::vector<std::string> environment_ = take_environment();
   Databases databases_;
   std::optional<MonotonicTime> setup_end_;
   std::size_t setups_ = 0;
+  std::size_t prepared_ = 0;  ///< steps that have succeeded
   std::string setup_error_;
   Value::List set_up_calls_;
   Value read_call_;
