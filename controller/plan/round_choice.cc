@@ -19,6 +19,8 @@ namespace {
 
 using RoundNames = std::set<std::string>;
 
+constexpr std::int64_t kUsualStatus = 503;  ///< of the fault `request status`
+
 /// "web-1,web-2" for "n1,n2".
 std::string in_node_names(std::string_view text, const NodeNames& names) {
   std::string out;
@@ -176,6 +178,9 @@ std::string name_of_fault(const FaultRequest& request, std::string_view when, co
     if (!word.empty()) name.append(before).append(word);
   };
   add(" ", request.shape);
+  // A client treats 429 and 503 differently, so they are different rounds.
+  if (const std::int64_t status = figure_or(request.figures, "status", kUsualStatus); status != kUsualStatus)
+    add(" ", std::to_string(status));
   add(" ", target_in_name(request, names));
   add(" to ", in_node_names(request.to, names));
   add(" with ", request.reject ? "reject" : "");

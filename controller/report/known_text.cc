@@ -2,6 +2,7 @@
 
 #include "controller/timeline/anomaly_kinds.h"
 #include "workloads/options.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -54,7 +55,7 @@ std::string known_reasons(const RoundResult& round) {
 std::vector<std::string> known_entries(const RoundResult& round) {
   std::set<std::string> entries;
   for (const RoundAnomaly& anomaly : round.anomalies) {
-    if (anomaly.known.empty())
+    if (anomaly.known.empty() && anomaly.code != kDiffers)
       entries.insert(fmt::format("- {{round: {}, symptom: {}, reason: WHY}}", quoted_yaml(round.name),
                                  quoted_yaml(symptom_of(anomaly.code))));
   }

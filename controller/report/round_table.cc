@@ -4,6 +4,7 @@
 #include "controller/report/encode.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -71,9 +72,10 @@ std::vector<std::string> words_for_one_round(const std::vector<std::string>& typ
 bool has_only_known(const RoundResult& round) {
   // One that may come from several rounds is told where those are.
   const auto is_new = [](const RoundAnomaly& each) {
-    return each.known.empty() && each.first_round == each.last_round;
+    return each.known.empty() && each.code != kDiffers && each.first_round == each.last_round;
   };
-  return round.outcome == RoundOutcome::kFailed && !round.anomalies.empty() &&
+  const auto is_known = [](const RoundAnomaly& each) { return !each.known.empty(); };
+  return round.outcome == RoundOutcome::kFailed && std::ranges::any_of(round.anomalies, is_known) &&
          std::ranges::none_of(round.anomalies, is_new);
 }
 
@@ -101,7 +103,7 @@ std::string replay_command(const RunInfo& info, const RoundResult& round) {
 std::string unsettled_words(const RoundResult& round) {
   std::uint64_t writes = 0;
   for (const RoundAnomaly& anomaly : round.anomalies)
-    writes += anomaly.last_round == round.number ? anomaly.count : 0;
+    writes += anomaly.last_round == round.number && anomaly.code != kDiffers ? anomaly.count : 0;
   return writes == 0 ? "" : plural(writes, "write") + " not settled";
 }
 

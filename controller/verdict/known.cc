@@ -6,6 +6,7 @@
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/verdict/rounds.h"
 #include "nemesis/faults/file_point.h"
+#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 
@@ -29,7 +30,7 @@ class KnownSymptoms {
     bool has_known = false;
     for (RoundResult& round : rounds_) {
       for (RoundAnomaly& anomaly : round.anomalies) {
-        const KnownSymptom* entry = find_entry(round, anomaly.code);
+        const KnownSymptom* entry = anomaly.code == kDiffers ? nullptr : find_entry(round, anomaly.code);
         anomaly.known = entry != nullptr ? entry->reason : "";
         has_known = has_known || entry != nullptr;
       }
@@ -49,7 +50,7 @@ class KnownSymptoms {
         return NewSymptom{finding, std::nullopt};
       for (const RoundResult& round : rounds_) {
         for (const RoundAnomaly& anomaly : round.anomalies) {
-          if (count_accepting(anomaly) > 0 ||
+          if (anomaly.code == kDiffers || count_accepting(anomaly) > 0 ||
               std::ranges::count(timed, anomaly.code, &TimedAnomaly::code) == 0)
             continue;
           NewSymptom found = tell(finding, round, anomaly);
@@ -84,7 +85,8 @@ class KnownSymptoms {
     for (const RoundResult& round : rounds_) {
       for (const RoundAnomaly& anomaly : round.anomalies) {
         const std::string symptom = terminal_text(report::symptom_of(anomaly.code));
-        if (count_accepting(anomaly) == 0) continue;  // It is only shown, or it would be a new one.
+        // It is only shown, or it would be a new one.
+        if (anomaly.code == kDiffers || count_accepting(anomaly) == 0) continue;
         if (count_accepting(anomaly) <= std::ptrdiff_t{anomaly.last_round - anomaly.first_round})
           return fmt::format(
               "the symptom `{}` may come from any of the rounds {} to {}, and only some of them have it as "

@@ -43,6 +43,7 @@ bool follows_its_event(const Plan& plan, const FaultRecord& fault, const Value& 
 std::string planned_fault_name(const RoundFacts& facts, const FaultRecord& fault) {
   const Value asked = fault_request_value(facts.history, fault);
   FaultRequest request{fault.kind, fault.shape, detail_text(asked, "target"), {}, fault.remote, fault.reject};
+  if (const auto status = report::integer_member(asked, "status")) request.figures["status"] = *status;
   if (follows_its_event(facts.plan, fault, asked)) {
     request.target = kThatNode;
   } else {
