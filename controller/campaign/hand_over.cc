@@ -16,7 +16,7 @@ namespace ordeal::campaign {
 
 Result<env::RemoteRuns> hand_over(const CampaignOptions& options, std::uint32_t count, env::HandOver runs,
                                   const std::function<void(const std::filesystem::path&)>& on_run) {
-  if (!options.place->hand_over || options.system->application() != nullptr) return env::RemoteRuns();
+  if (!options.place->hand_over) return env::RemoteRuns();
   const double each = options.plan.time_limit.seconds() + options.check_seconds + 900;
   const std::filesystem::path store = options.store;
   runs.plan = options.plan;
@@ -24,6 +24,7 @@ Result<env::RemoteRuns> hand_over(const CampaignOptions& options, std::uint32_t 
   runs.flags.push_back(fmt::format("--check-seconds={}", options.check_seconds));
   runs.limit = seconds(static_cast<std::int64_t>(std::min(each * count + 3600, 1e9)));
   runs.store = store;
+  runs.application = options.system->application();
   runs.secrets = options.system->secrets().values();
   runs.needs_client_image = env::needs_client_image(options.plan);
   if (system_kind(options.plan).has_folder)

@@ -201,6 +201,8 @@ std::string checks_text(const report::VerdictRecord& verdict) {
     out += fmt::format("{}: {}{}{}\n", terminal_text(finding.checker), to_text(finding.verdict),
                        detail.empty() ? "" : " - ",
                        is_whole ? terminal_text(detail, detail.size()) : brief_sentence(detail));
+    for (const std::string& event : detail_texts(finding.details, "events"))
+      out += fmt::format("  event: {}\n", terminal_text(event, event.size()));
     for (const std::string& hint : detail_texts(finding.details, "hints"))
       out += fmt::format("  hint: {}\n", terminal_text(hint, hint.size()));
     if (finding.verdict == Verdict::kValid && !extent.empty())

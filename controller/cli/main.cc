@@ -13,6 +13,7 @@
 #include "controller/cli/results.h"
 #include "controller/cli/shard_printer.h"
 #include "controller/env/docker/own_container.h"
+#include "controller/env/k8s/api/pod_exec.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/shards/shard_pod.h"
 #include "controller/systems/commands/command_client.h"
@@ -54,6 +55,10 @@ int run_program(int argc, char** argv) {
   if (argc == 2 && std::string(argv[1]) == campaign::kGuestCommand)
     return exit_with(campaign::kGuestCommand, campaign::be_guest_init(), Stage::kRun);
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
+  if (argc > 1 && std::string(argv[1]) == env::k8s::kPodExecCommand) {
+    const Result<int> code = env::k8s::run_pod_exec({argv + 2, argv + argc});
+    return code.ok() ? *code : exit_with(env::k8s::kPodExecCommand, code.error(), Stage::kNoRun);
+  }
   if (argc > 1 && std::string(argv[1]) == shards::kShardPodCommand) {
     ShardPrinter printer;
     const Result<int> code = shards::shard_pod_command({argv + 2, argv + argc}, printer);

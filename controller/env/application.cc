@@ -42,6 +42,7 @@ static void json_fields(JsonFields& json, Application& application) {
   json.field("allowed", application.allowed);
   json.field("notes", application.notes);
   json.field("lent_namespace", application.lent_namespace);
+  json.field_if_set("upgrades", application.upgrades);
 }
 
 std::string print_application(const Application& application) {

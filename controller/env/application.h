@@ -44,6 +44,7 @@ struct Rendering {
   std::optional<NextRelease> next = {};  ///< set: for an upgrade to this
   /// Helm's flags that lead to the cluster. Set: the chart's `lookup` finds what is installed there.
   std::optional<std::vector<std::string>> cluster = {};
+  std::uint32_t revision = 1;  ///< of the release. Helm heeds another than 1 only with `cluster`
 };
 
 struct Application {
@@ -58,16 +59,18 @@ struct Application {
   /// For `leave_out`: what is refused because it serves the machine or the cluster, as a monitor or a proxy
   /// does, and on which nothing depends.
   std::set<std::string> dispensable = {};
-  /// Reads it again. Null for a compose file, and in a pod of `--parallel`.
+  /// Reads it again. Null for a compose file, and in a pod that runs the controller.
   std::function<Result<Application>(const Rendering& rendering)> render = nullptr;
   /// Not empty: each run uses this namespace, which somebody else has made, and empties it afterwards.
   std::string lent_namespace = {};
+  /// In place of `render`: the release of each upgrade of the plan, in order.
+  std::vector<Application> upgrades = {};
 
   /// The nodes, n1 first.
   [[nodiscard]] std::vector<Replica> replicas() const;
 };
 
-/// In a pod of `--parallel`, which has neither the chart nor Helm: the path of a file with print_application.
+/// In a pod that runs the controller, and has no Helm: the path of a file with print_application.
 inline constexpr const char* kApplicationVariable = "ORDEAL_SHARD_APPLICATION";
 /// All that a run needs of it, secrets included.
 [[nodiscard]] std::string print_application(const Application& application);

@@ -104,6 +104,10 @@ struct System {
   std::shared_ptr<const Application> application = nullptr;
   /// The exit codes that are no crash in an attached container that its platform restarts.
   std::vector<std::uint32_t> restart_codes = {};
+  /// Those options of the HTTP check that say how to ask an entry, such as `port` and `path`.
+  std::map<std::string, std::string> request_options = {};
+  /// With at least this many replicas, a rolling update must lose no request.
+  std::uint32_t lossless_replicas = 2;
 };
 
 struct ClusterOptions {

@@ -50,6 +50,7 @@ struct HandOver {
   /// Calls its argument with an empty folder, and moves the runs that it finds there afterwards to the store.
   std::function<Status(const std::function<Status(const std::filesystem::path& folder)>&)> import = nullptr;
   std::function<void(const std::string& line)> on_line = nullptr;
+  const Application* application = nullptr;  ///< of which the runs start copies; outlives them
 };
 /// Starts that controller, and returns its exit code.
 using RemoteRuns = std::function<Result<int>()>;

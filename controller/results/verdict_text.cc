@@ -113,9 +113,11 @@ std::string finding_text(const Finding& finding) {
   if (!finding.why.empty()) out += " - " + (is_list ? finding.why : on_one_line(finding.why));
   out += '\n';
   const std::vector<std::string> hints = detail_texts(finding.details, "hints");
-  const bool is_outage = finding.checker == "availability" || !hints.empty();
+  const bool is_outage = finding.checker == "availability" || finding.details.find("hints") != nullptr;
   for (std::size_t i = 0; i < finding.witnesses.size(); ++i)
     out += witness_text(finding.witnesses[i], /*told=*/i == 0, is_outage);
+  for (const std::string& event : detail_texts(finding.details, "events"))
+    out += fmt::format("  event: {}\n", on_one_line(event));
   for (const std::string& hint : hints) out += fmt::format("  hint: {}\n", on_one_line(hint));
   return printable(out + anomalies_text(finding) + lost_writes_text(finding));
 }

@@ -1,12 +1,13 @@
-// A planned change must end. If it is to a Deployment with several replicas and a rolling update, it must
-// also lose no request. The environment says how each change went in the `measured` of its heal
-// (docs/formats/history.md).
+// A planned change must end. If it is to a Deployment with a rolling update and enough replicas, it must also
+// lose no request: neither of the plan's load, which the history has, nor of the load through the Services.
+// The environment says how each change went in the `measured` of its heal (details.md).
 
 #include "checkers/final_reads.h"
 #include "checkers/simple/stall_times.h"
 #include "common/op_errors.h"
 #include "common/user_text.h"
 #include "controller/timeline/events.h"
+#include "controller/verdict/change_causes.h"
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>
@@ -14,6 +15,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace ordeal::verdict {
 namespace {
@@ -73,32 +75,57 @@ struct ErrorCounts {
   }
 };
 
-/// The setting that usually causes a loss which began this long after the change did.
-std::string hint_for_loss(const FaultRecord& change, Duration first) {
-  constexpr Duration kWarmUp = seconds(2);
-  const ChangeRecord& measured = *change.change;
-  const bool is_upgrade = change.traits().kind == FaultKind::kUpgrade;
-  const std::vector<std::int64_t>& joined = measured.ready_ms;
-  const auto since = [&](std::int64_t time) { return first - milliseconds(time); };
-  // A request may have been sent just before what it met.
-  const bool is_before_new_pods = joined.empty() || since(joined.front()) < seconds(-1);
-  if (is_upgrade && measured.hooks && is_before_new_pods)
-    return "a hook that changes what the old pods still use, such as a migration that renames a column";
-  if (milliseconds(measured.away_ms) > Duration())
-    return change.traits().kind == FaultKind::kEvict
-               ? "a missing PodDisruptionBudget or a single replica, which leaves no pod ready"
-               : "a `strategy` or a number of replicas that leaves no pod ready";
-  if (!measured.pre_stop)
-    return "a missing `preStop`. A pod gets requests for a moment after it is told to stop, so it must wait, "
-           "as with `lifecycle: {preStop: {sleep: {seconds: 5}}}`";
-  const auto is_fresh = [&](std::int64_t time) {
-    return seconds(-1) <= since(time) && since(time) < kWarmUp;
-  };
-  if (std::ranges::any_of(joined, is_fresh))
-    return measured.readiness ? "a `readinessProbe` that passes before the pod can serve"
-                              : "a missing `readinessProbe`, so a new pod gets requests before it serves";
-  return "a `preStop` or a `terminationGracePeriodSeconds` that is shorter than the requests, or a sidecar "
-         "that stops before the main container";
+/// The requests of both loads during one change.
+struct ChangeRequests {
+  std::map<ChangeLoss::Way, std::size_t> sent;
+  std::vector<ChangeLoss> lost;  ///< in the order of their ends
+  std::size_t as_usual = 0;      ///< failed with an error that also occurs without the change
+  std::size_t in_stall = 0;      ///< failed while Ordeal itself was stalled
+};
+
+/// "lost 4 of 310 requests on kept connections through the Service (ERROR), and ...".
+std::string loss_words(const ChangeRequests& requests) {
+  using Way = ChangeLoss::Way;
+  std::vector<std::string> parts;
+  for (const auto& [way, words] :
+       {std::pair(Way::kNewConnection, " on new connections through the Service"),
+        {Way::kKeptConnection, " on kept connections through the Service"},
+        {Way::kLateEndpoints, " that followed the endpoints, as an ingress controller does"}}) {
+    const auto first = std::ranges::find(requests.lost, way, &ChangeLoss::way);
+    if (first == requests.lost.end()) continue;
+    std::size_t count = 0;
+    for (const ChangeLoss& loss : requests.lost) count += loss.way == way ? loss.count : 0;
+    parts.push_back(fmt::format("{} of {}{} ({})", count, plural(requests.sent.at(way), "request"), words,
+                                terminal_text(first->error, 100)));
+  }
+  const bool is_service_whole =
+      requests.sent.at(Way::kNewConnection) > 0 &&
+      std::ranges::all_of(requests.lost, [](const ChangeLoss& loss) { return loss.row.has_value(); });
+  return fmt::format("lost {}{}", fmt::join(parts, ", and "),
+                     is_service_whole ? ", but none through the Service" : "");
+}
+
+void add_lines(const char* member, const std::vector<std::string>& lines, Finding& finding) {
+  if (finding.details.is_nil()) finding.details = Value::Map();
+  Value::List& all = *finding.details.as_map()->try_emplace(member, Value::List()).first->second.as_list();
+  for (const std::string& line : lines) {
+    if (std::ranges::count(all, Value(line)) == 0) all.emplace_back(line);
+  }
+}
+
+/// `facts`: what the platform reported. `hints`: each completes "the usual cause is".
+void add_explained(Witness witness, const std::vector<std::string>& facts, std::vector<std::string> hints,
+                   Finding& finding) {
+  std::erase(hints, "");
+  for (std::string& hint : hints) hint.insert(0, "the usual cause is ");
+  witness.why = witness.summary;
+  if (!facts.empty()) witness.why += fmt::format(". Events: {}", fmt::join(facts, "; "));
+  for (const std::string& hint : hints) witness.why += ". Hint: " + hint;
+  if (finding.witnesses.empty()) finding.why = witness.summary;
+  add_lines("hints", hints, finding);
+  // Those of later changes would say the same about other pods.
+  if (!facts.empty() && finding.witnesses.empty()) add_lines("events", facts, finding);
+  finding.witnesses.push_back(std::move(witness));
 }
 
 class ChangeJudge {
@@ -110,11 +137,14 @@ class ChangeJudge {
     const ChangeRecord& measured = *change.change;
     const std::string what =
         fmt::format("the {} of {}", outcome_noun(change), terminal_text(measured.workloads, 200));
+    const ChangeCauses causes(change);
     ++changes_;
-    if (measured.outcome != "ended") judge_end(change, measured.outcome, what);
+    current_ = change.id;
+    if (measured.outcome != "ended") judge_end(change, causes, what);
     if (measured.outcome == "ended" && measured.no_workload) {
       const std::string why = "the upgrade changed no workload. Check the names of its values";
-      if (!measured.hooks) return void(decision_.vacuous.emplace_back("change-unfinished", why));
+      if (!measured.hooks && !causes.measured().jobs)
+        return void(decision_.vacuous.emplace_back("change-unfinished", why));
       decision_.unchecked.push_back({"change-requests", "the replacement of pods, because " + why});
     }
     if (const Duration away = milliseconds(measured.away_ms); away > Duration())
@@ -131,9 +161,21 @@ class ChangeJudge {
                        what)});
     // Until its hooks have finished, an upgrade has stopped no pod.
     const bool only_hooks = !is_owed && !facts_.plan.expect_lossless && measured.hooks;
+    const Duration until = end_of(change, causes);
     if (is_owed || only_hooks)
-      judge_requests(change, only_hooks ? change.asked + milliseconds(measured.hooks_ms) : change.to(end_),
+      judge_requests(change, causes, only_hooks ? change.asked + milliseconds(measured.hooks_ms) : until,
                      what);
+    if (is_owed) note_limits(causes.measured(), what);
+  }
+
+  /// Empty: it lost none, or they count.
+  [[nodiscard]] std::string uncounted_losses(const FaultRecord& change) {
+    if (facts_.plan.expect_lossless.value_or(change.change->lossless)) return {};
+    const ChangeCauses causes(change);
+    current_ = change.id;
+    const ChangeRequests requests = requests_of(change, causes, end_of(change, causes));
+    if (requests.lost.empty()) return {};
+    return fmt::format("these do not count: it {}", loss_words(requests));
   }
 
   void conclude() && {
@@ -165,34 +207,67 @@ class ChangeJudge {
     });
   }
 
-  void judge_end(const FaultRecord& change, const std::string& outcome, const std::string& what) {
+  [[nodiscard]] Duration end_of(const FaultRecord& change, const ChangeCauses& causes) const {
+    const std::int64_t until_ms = causes.measured().until_ms;
+    return until_ms == 0 ? change.to(end_) : change.asked + milliseconds(until_ms);
+  }
+
+  /// The nemesis's line that says that it has begun.
+  [[nodiscard]] WitnessStep beginning_of(const FaultRecord& change) const {
+    std::size_t line = report::first_event_from(facts_.history, change.probed);
+    while (line + 1 < facts_.history.size() && facts_.history.process(line) != kNemesisProcess) ++line;
+    return {line, std::nullopt, fmt::format("it began at {:.1f}s", change.asked.seconds())};
+  }
+
+  void leave_unchecked(const char* code, const std::string& text) {
+    if (std::ranges::count(decision_.unchecked, code, &Unchecked::code) == 0)
+      decision_.unchecked.push_back({code, text});
+  }
+
+  void note_limits(const ChangeFacts& measured, const std::string& what) {
+    if (!measured.why_unsent.empty()) {
+      leave_unchecked(
+          "change-service",
+          fmt::format("requests through the Service itself and on kept connections during {}, because {}",
+                      what, terminal_text(measured.why_unsent, 400)));
+    } else if (measured.sent_new > 0 && measured.sent_kept == 0) {
+      leave_unchecked(
+          "change-service",
+          "requests through the Service during planned changes, except that it accepts connections. For "
+          "more, Ordeal needs the option `path`, with the HTTP check or with `commands`");
+    }
+    if (measured.supervised)
+      leave_unchecked(
+          "change-process",
+          fmt::format("how the program stops as process 1 during {}, because other faults needed Ordeal's "
+                      "supervisor. Give the change a round or a plan of its own",
+                      what));
+  }
+
+  void judge_end(const FaultRecord& change, const ChangeCauses& causes, const std::string& what) {
     ++unended_;
-    current_ = change.id;
     const ChangeRecord& measured = *change.change;
+    const std::string& outcome = measured.outcome;
+    const bool is_rejected = causes.measured().rejected;
     const bool is_blocked = outcome == "blocked";
-    const std::string text =
-        fmt::format("{} {}: {}", what, is_blocked ? "is blocked for good" : "did not end",
-                    terminal_text(measured.problem, 400));
+    const std::string text = fmt::format("{} {}: {}", what,
+                                         is_blocked    ? "is blocked for good"
+                                         : is_rejected ? "was rejected"
+                                                       : "did not end",
+                                         terminal_text(measured.problem, 600));
     if (is_blocked && measured.of_operator)
       return decision_.unchecked.push_back(
           {"change-end", "whether its operator moves a pod off a drained machine, since " + text});
-    if (!is_blocked && (outcome != "stuck" || meets_other_fault(change.asked, change.to(end_))))
+    // A budget blocks by its numbers, and the API server rejects by its rules, whatever else goes on.
+    const bool is_certain = is_blocked || is_rejected;
+    if (!is_certain && (outcome != "stuck" || meets_other_fault(change.asked, change.to(end_))))
       return void(decision_.vacuous.emplace_back("change-unfinished", text));
-    // A budget blocks by its numbers, however slow the machine is.
-    if (!is_blocked && stalls_.disturb(change.asked, change.to(end_))) return excuse(change, text);
+    if (!is_certain && stalls_.disturb(change.asked, change.to(end_))) return excuse(change, text);
     Witness witness;
-    witness.anomaly = is_blocked ? "eviction-blocked" : "change-stuck";
+    witness.anomaly = is_blocked ? "eviction-blocked" : is_rejected ? "release-rejected" : "change-stuck";
     witness.summary = text;
-    witness.stuck = {{report::first_event_from(facts_.history, change.probed + milliseconds(1)), std::nullopt,
-                      fmt::format("it began at {:.1f}s", change.asked.seconds())}};
-    add_hinted(
-        std::move(witness),
-        is_blocked ? "a PodDisruptionBudget whose `minAvailable` equals the replicas, or whose "
-                     "`maxUnavailable` is 0. It blocks every drain of the pod's machine"
-        : measured.hook_failed
-            ? "a hook that fails on the data of the first release"
-            : "a `readinessProbe` that new pods never pass, or an affinity that leaves them no machine",
-        finding_);
+    witness.stuck = {beginning_of(change)};
+    add_explained(std::move(witness), causes.facts_beside({}), {causes.of_end()}, finding_);
   }
 
   void excuse(const FaultRecord& change, const std::string& text) {
@@ -225,63 +300,132 @@ class ChangeJudge {
     return counts;
   }
 
-  void judge_requests(const FaultRecord& change, Duration until, const std::string& what) {
-    // A controller that is stalled learns of a removal even later than the load is meant to.
-    constexpr Duration kStallReach = seconds(2);
-    current_ = change.id;
+  /// Adds those of the plan's load.
+  void add_own_requests(const FaultRecord& change, Duration from, Duration until, ChangeRequests& all) const {
     // One that has hung since long before the change was lost to something else.
     const auto is_judged = [&](const LoadRequest& request) {
-      return request.sent >= change.asked - seconds(1) && request.ended >= change.asked &&
-             request.sent <= until && !meets_other_fault(request.sent, request.ended);
+      return request.sent >= from - seconds(1) && request.ended >= from && request.sent <= until &&
+             !meets_other_fault(request.sent, request.ended);
     };
     const ErrorCounts during = count_errors(is_judged);
     // An earlier fault may still cause them.
     const ErrorCounts recent = count_errors([&](const LoadRequest& request) {
-      return request.sent >= change.asked - seconds(1) && request.ended < change.asked;
+      return request.sent >= from - seconds(1) && request.ended < from;
     });
-    std::vector<LoadRequest> lost;
-    std::size_t as_usual = 0;
-    std::size_t in_stall = 0;
+    all.sent[ChangeLoss::Way::kLateEndpoints] = during.requests;
     for (const LoadRequest& request : requests_) {
       if (!request.error || !is_judged(request)) continue;
       const std::string shape = shape_of_error(*request.error);
       if (calm_.explains(shape, during) || recent.explains(shape, during)) {
-        ++as_usual;
-      } else if (stalls_.disturb(request.sent - kStallReach, request.ended)) {
-        ++in_stall;
+        ++all.as_usual;
+        continue;
+      }
+      all.lost.push_back({.sent = request.sent - change.asked,
+                          .ended = request.ended - change.asked,
+                          .error = *request.error,
+                          .row = request.row});
+    }
+  }
+
+  void add_service_requests(const FaultRecord& change, const ChangeFacts& measured, Duration until,
+                            ChangeRequests& all) const {
+    using Way = ChangeLoss::Way;
+    all.sent[Way::kNewConnection] = static_cast<std::size_t>(measured.sent_new);
+    all.sent[Way::kKeptConnection] = static_cast<std::size_t>(measured.sent_kept);
+    ErrorCounts before{static_cast<std::size_t>(measured.sent_before), {}};
+    ErrorCounts during{static_cast<std::size_t>(measured.sent_new + measured.sent_kept), {}};
+    std::vector<ChangeLoss> failed;
+    for (const ServiceLoss& each : measured.losses) {
+      const ChangeLoss loss{each.kept ? Way::kKeptConnection : Way::kNewConnection,
+                            milliseconds(each.sent_ms),
+                            milliseconds(each.ended_ms),
+                            static_cast<std::size_t>(each.count),
+                            each.error,
+                            each.cut};
+      // Those of the baseline's beginning may have hung until now.
+      const bool is_baseline = each.ended_ms < measured.from_ms || each.sent_ms < measured.from_ms - 500;
+      (is_baseline ? before : during).by_shape[shape_of_error(loss.error)] += loss.count;
+      if (!is_baseline && change.asked + loss.sent <= until &&
+          !meets_other_fault(change.asked + loss.sent, change.asked + loss.ended))
+        failed.push_back(loss);
+    }
+    for (const ChangeLoss& loss : failed) {
+      const std::string shape = shape_of_error(loss.error);
+      if (before.explains(shape, during) || calm_.explains(shape, during)) {
+        all.as_usual += loss.count;
       } else {
-        lost.push_back(request);
+        all.lost.push_back(loss);
       }
     }
+  }
+
+  [[nodiscard]] ChangeRequests requests_of(const FaultRecord& change, const ChangeCauses& causes,
+                                           Duration until) const {
+    // A controller that is stalled learns of a removal even later than the load is meant to.
+    constexpr Duration kStallReach = seconds(2);
+    ChangeRequests all;
+    add_own_requests(change, change.asked + milliseconds(causes.measured().from_ms), until, all);
+    add_service_requests(change, causes.measured(), until, all);
+    std::erase_if(all.lost, [&](const ChangeLoss& loss) {
+      // A slow machine may make any request time out. It does not refuse those that a setting dooms.
+      const bool is_slow = loss.ended - loss.sent >= facts_.plan.client.operation_timeout / 2;
+      if (!stalls_.disturb(change.asked + loss.sent - kStallReach, change.asked + loss.ended) ||
+          (!is_slow && causes.of_loss(loss, /*outlasts=*/false).is_certain))
+        return false;
+      all.in_stall += loss.count;
+      return true;
+    });
+    std::ranges::stable_sort(all.lost, {}, &ChangeLoss::ended);
+    return all;
+  }
+
+  void judge_requests(const FaultRecord& change, const ChangeCauses& causes, Duration until,
+                      const std::string& what) {
+    const ChangeRequests requests = requests_of(change, causes, until);
     const auto leave_out = [&](std::size_t count, std::string_view why) {
       if (count == 0) return;
       decision_.unchecked.push_back({"change-requests", fmt::format("{} that failed during {}, because {}",
                                                                     plural(count, "request"), what, why)});
     };
-    leave_out(as_usual, "some also do without it");
-    if (!lost.empty()) {
-      leave_out(in_stall, "Ordeal itself was stalled");
-      return accuse(change, what, lost, during.requests);
+    leave_out(requests.as_usual, "some also do without it");
+    if (!requests.lost.empty()) {
+      leave_out(requests.in_stall, "Ordeal itself was stalled");
+      return accuse(change, causes, what, requests);
     }
-    if (in_stall > 0) return excuse(change, "requests failed during " + what);
-    if (during.requests == 0)
+    if (requests.in_stall > 0) return excuse(change, "requests failed during " + what);
+    if (requests.sent.at(ChangeLoss::Way::kLateEndpoints) == 0)
       return decision_.unchecked.push_back(
           {"change-requests", "the requests during " + what + ", because all met another fault"});
-    if (as_usual == 0) ++lossless_;
+    if (requests.as_usual == 0) ++lossless_;
   }
 
-  void accuse(const FaultRecord& change, const std::string& what, const std::vector<LoadRequest>& lost,
-              std::size_t sent) {
+  /// Whether the plan's load still failed when the change was over.
+  [[nodiscard]] bool outlasts(Duration end) const {
+    return std::ranges::any_of(requests_, [&](const LoadRequest& request) {
+      return request.error && request.sent > end + seconds(1) && request.sent < end + seconds(3) &&
+             !meets_other_fault(request.sent, request.ended);
+    });
+  }
+
+  void accuse(const FaultRecord& change, const ChangeCauses& causes, const std::string& what,
+              const ChangeRequests& requests) {
     constexpr std::size_t kRequestsShownMax = 5;
     Witness witness;
     witness.anomaly = "requests-dropped";
-    witness.summary =
-        fmt::format("{} at {:.1f}s lost {} of {} ({})", what, change.asked.seconds(), lost.size(),
-                    plural(sent, "request"), terminal_text(lost.front().error.value(), 100));
-    for (std::size_t i = 0; i < std::min(lost.size(), kRequestsShownMax); ++i)
-      witness.stuck.push_back(
-          {lost[i].row.invoke, lost[i].row.complete, "it ended with: " + lost[i].error.value()});
-    add_hinted(std::move(witness), hint_for_loss(change, lost.front().sent - change.asked), finding_);
+    witness.summary = fmt::format("{} at {:.1f}s {}", what, change.asked.seconds(), loss_words(requests));
+    std::set<std::string> shapes;
+    std::vector<std::string> hints;
+    for (const ChangeLoss& loss : requests.lost) {
+      if (loss.row && witness.stuck.size() < kRequestsShownMax)
+        witness.stuck.push_back({loss.row->invoke, loss.row->complete, "it ended with: " + loss.error});
+      // A later loss of one kind may only happen to meet another fact.
+      if (!shapes.insert(shape_of_error(loss.error)).second) continue;
+      const LossCause cause = causes.of_loss(loss, outlasts(end_of(change, causes)));
+      if ((shapes.size() == 1 || cause.is_certain) && std::ranges::count(hints, cause.hint) == 0)
+        hints.push_back(cause.hint);
+    }
+    if (witness.stuck.empty()) witness.stuck = {beginning_of(change)};
+    add_explained(std::move(witness), causes.facts_beside(requests.lost), std::move(hints), finding_);
   }
 
   const RoundFacts& facts_;
@@ -301,15 +445,12 @@ class ChangeJudge {
 }  // namespace
 
 void add_hinted(Witness witness, const std::string& hint, Finding& finding) {
-  const Value text("the usual cause is " + hint);
-  witness.why = fmt::format("{}. Hint: {}", witness.summary, *text.as_string());
-  if (finding.witnesses.empty()) {
-    finding.why = witness.summary;
-    finding.details = Value::Map{{"hints", Value::List()}};
-  }
-  Value::List& hints = *finding.details.as_map()->at("hints").as_list();
-  if (std::ranges::count(hints, text) == 0) hints.push_back(text);
-  finding.witnesses.push_back(std::move(witness));
+  add_explained(std::move(witness), {}, {hint}, finding);
+}
+
+std::string uncounted_losses(const RoundFacts& facts, const FaultRecord& change) {
+  Decision unused;
+  return change.change && change.began ? ChangeJudge(facts, unused).uncounted_losses(change) : "";
 }
 
 void judge_changes(const RoundFacts& facts, Decision& decision) {

@@ -15,6 +15,7 @@
 #include "controller/run/served_share.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/events.h"
+#include "controller/verdict/change_causes.h"
 #include "controller/verdict/steady_users.h"
 
 #include <fmt/format.h>
@@ -141,7 +142,7 @@ class RoundTable {
     if (idle && is_first) lower(round, RoundOutcome::kInconclusive, "the fault " + *idle);
     if (idle) return;
     round.outcome = RoundOutcome::kPassed;
-    round.why.clear();
+    round.why = uncounted_losses(facts_, fault);
   }
 
   /// Each fault of a round weighs as much as it lasted.

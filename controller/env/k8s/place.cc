@@ -73,17 +73,15 @@ Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Ac
 Result<FaultSupport> examine_cluster(const Settings& settings, const Result<Access>& access,
                                      const Application& application) {
   if (!access.ok()) return access.error();
-  if (settings.controller == "job" || !settings.stateful_set.empty())
-    return invalid_argument(
-        "a copy of an application takes neither --controller job nor --statefulset. Run Ordeal "
-        "where it can reach the pods, or install the application and use --attach");
+  if (!settings.stateful_set.empty())
+    return invalid_argument("a copy of an application has its own workloads. Remove --statefulset");
   Api api(*access);
   Status fit = check_image_given(settings);
   if (fit.ok() && application.lent_namespace.empty()) fit = try_namespace(api);
   if (!fit.ok()) return fit.error();
   FaultSupport support = support_of_own_pods();
   support.leave_to_platform();
-  if (!application.render)
+  if (!application.render && application.upgrades.empty())
     support.kinds["upgrade"] = {false, "a pod of --parallel has neither Helm nor the chart. Use --jobs", {}};
   support.unseen = {
       "whether the cluster admits the objects and can pull the images, and their entrypoints",

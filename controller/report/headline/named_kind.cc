@@ -113,6 +113,7 @@ constexpr std::array kRows = {
     Row{"requests-dropped", {"dropped requests", ""}},
     Row{"eviction-blocked", {"blocked eviction", ""}},
     Row{"change-stuck", {"stuck change", ""}},
+    Row{"release-rejected", {"rejected release", ""}},
     Row{"forbidden-line", {"forbidden log line", ""}},
     // The simulator, which looks into the nodes.
     Row{"leader-completeness", {"lost write", "a leader is missing committed writes", true}},

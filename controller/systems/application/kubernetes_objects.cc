@@ -4,6 +4,7 @@
 #include "controller/plan/yaml_tree.h"
 #include "controller/systems/application/read_application.h"
 #include "os/files.h"
+#include "os/json.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -97,6 +98,28 @@ std::string release_name(const std::string& system) {
   return name.empty() ? "test" : name;
 }
 
+/// `helm template` always renders the revision 1. A dry run of `helm upgrade` counts on from the last
+/// release, which Helm's memory driver takes from a file. `command`: that of `helm template`, for a cluster.
+Result<Objects> objects_of_revision(std::vector<std::string> command, const Rendering& rendering) {
+  command[1] = "upgrade";
+  std::erase_if(command, [](const std::string& word) {
+    return word == "--skip-tests" || word == "--is-upgrade" || word.starts_with("--kube-version=") ||
+           word.starts_with("--api-versions=");
+  });
+  command.insert(command.end(), {"--output=json", "--disable-openapi-validation"});
+  const std::string last = fmt::format(
+      R"([{{name: "{}", namespace: "{}", version: {}, info: {{status: deployed}}, chart: {{metadata: {{name: last}}}}}}])",
+      command[2], rendering.name_space, rendering.revision - 1);
+  const Result<std::string> text =
+      run_tool({command, "", {"HELM_DRIVER=memory", "HELM_MEMORY_DRIVER_DATA=/dev/stdin"}}, last);
+  if (!text.ok()) return text.error();
+  const json::value release = os::read_json(*text);
+  std::string all = os::text_at(release, "/manifest");
+  for (const json::value& hook : os::list_at(release, "/hooks"))
+    all += fmt::format("\n---\n# Source: {}\n{}", os::text_at(hook, "/path"), os::text_at(hook, "/manifest"));
+  return parse_kubernetes_objects(all, "as `helm upgrade` prints it, line ");
+}
+
 Result<Objects> objects_of_chart(const ApplicationSource& source, const std::string& name,
                                  const Rendering& rendering) {
   std::vector<std::string> command = {"helm",
@@ -119,6 +142,7 @@ Result<Objects> objects_of_chart(const ApplicationSource& source, const std::str
     for (const char c : value) escaped += c == ',' || c == '\\' ? std::string{'\\', c} : std::string{c};
     command.push_back(fmt::format("--set={}={}", key, escaped));
   }
+  if (rendering.cluster && rendering.revision > 1) return objects_of_revision(std::move(command), rendering);
   constexpr std::string_view kRemedy = "Install Helm 3 or later, such as conda-forge's kubernetes-helm";
   Result<Objects> objects = objects_of_tool(command, kRemedy);
   // Many charts refuse an upgrade if they cannot look up the passwords that they generated.

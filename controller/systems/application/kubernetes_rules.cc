@@ -2,7 +2,6 @@
 
 #include "controller/systems/application/kubernetes_objects.h"
 
-#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/env/k8s/api/pod_spec.h"
 #include "controller/plan/yaml_tree.h"
@@ -19,20 +18,6 @@
 
 namespace ordeal::env {
 namespace {
-
-/// As `kill -QUIT 1` does, in a script or as the command itself.
-bool signals_process_one(const boost::json::value& container) {
-  bool is_in_kill = false;
-  for (const boost::json::value& argument : os::list_at(container, "/lifecycle/preStop/exec/command")) {
-    const std::string text = os::text_at(argument, "");
-    for (const std::string_view word : split_at(text, " \t\n;&|")) {
-      if (is_in_kill && word == "1") return true;
-      const bool is_signal = word.starts_with('-') || ascii_lower(word) != word;
-      is_in_kill = word == "kill" || word.ends_with("/kill") || (is_in_kill && is_signal);
-    }
-  }
-  return false;
-}
 
 namespace json = boost::json;
 using Kinds = std::set<std::string_view>;
@@ -234,11 +219,6 @@ class ObjectRules {
     component.grace = seconds(grace.is_number() ? os::number_at(grace, "") : 30);
     component.image = os::text_at(container, "/image");
     component.spec = json::serialize(body);
-    if (signals_process_one(container))
-      application_.notes.push_back(
-          fmt::format("the preStop of {} signals process 1, which in the copy is not its program. Test its "
-                      "rollouts with --attach",
-                      component.name));
     find_port(pod, container, component);
     check_pod(object, os::part_at(pod, "/spec"));
     for (std::size_t i = 0; i < os::list_at(object.body, "/spec/volumeClaimTemplates").size(); ++i)

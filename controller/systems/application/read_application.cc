@@ -117,11 +117,11 @@ std::string environment_of(ApplicationSource::Kind kind) {
   return kind == ApplicationSource::Kind::kCompose ? "docker" : "k8s";
 }
 
-Result<std::string> run_tool(const BatchProgram& tool) {
+Result<std::string> run_tool(const BatchProgram& tool, std::string_view input) {
   constexpr std::uint64_t kOutputBytesMax = std::uint64_t{64} << 20U;
-  BatchOutput said = run_batch_program(tool, "", kOutputBytesMax, [end = os::monotonic_now() + seconds(120)] {
-    return os::monotonic_now() >= end;
-  });
+  BatchOutput said =
+      run_batch_program(tool, input, kOutputBytesMax,
+                        [end = os::monotonic_now() + seconds(120)] { return os::monotonic_now() >= end; });
   if (said.problem.empty()) return std::move(said.output);
   return invalid_argument(fmt::format("{} {}{}{}", tool.command.front(), said.problem,
                                       said.errors.empty() ? "" : ":\n", printable(said.errors)));

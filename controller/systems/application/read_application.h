@@ -24,7 +24,7 @@ inline constexpr const char* kExampleNamespace = "ordeal-00000000";
 [[nodiscard]] std::string environment_of(ApplicationSource::Kind kind);
 
 /// The standard output of such a tool. kInvalidArgument quotes its complaint.
-[[nodiscard]] Result<std::string> run_tool(const BatchProgram& tool);
+[[nodiscard]] Result<std::string> run_tool(const BatchProgram& tool, std::string_view input = "");
 
 /// Whether a container with this capability could change the machine, or its own confinement.
 [[nodiscard]] bool escapes_isolation(std::string capability);

@@ -88,16 +88,14 @@ Failure failure_of_transfer(CURL* easy, CURLcode code) {
 }
 
 /// None: the response was as expected. `status` and `body` are set if there was a response.
-std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout, long& status,
-                           std::string& body) {
+std::optional<Failure> get(CURL* easy, const Settings& settings, const Destination& to, Duration timeout,
+                           long& status, std::string& body) {
   using List = std::unique_ptr<curl_slist, void (*)(curl_slist*)>;
   const auto list_of = [](const std::string& line) {
     return List(line.empty() ? nullptr : curl_slist_append(nullptr, line.c_str()), &curl_slist_free_all);
   };
   const List headers = list_of(settings.header);
   const List route = list_of(to.route);
-  const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), &curl_easy_cleanup);
-  CURL* easy = handle.get();
   ORDEAL_CHECK(easy != nullptr);
   curl_easy_setopt(easy, CURLOPT_URL, to.url.c_str());
   curl_easy_setopt(easy, CURLOPT_CONNECT_TO, route.get());
@@ -119,6 +117,7 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
     curl_easy_setopt(easy, CURLOPT_CAINFO, ca);
   if (const CURLcode code = curl_easy_perform(easy); code != CURLE_OK) return failure_of_transfer(easy, code);
   curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+  if (status == 0) return std::nullopt;  // The handle only connects.
   if (!settings.expects(status))
     return Failure{fmt::format("HTTP status {}", status), status == 401 || status == 403 ? "header and status"
                                                           : status == 400 ? "hostname, path and status"
@@ -126,6 +125,12 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
   if (body.find(settings.text) == std::string::npos)
     return Failure{"the response lacks the expected text", "path and text"};
   return std::nullopt;
+}
+
+std::optional<Failure> get(const Settings& settings, const Destination& to, Duration timeout, long& status,
+                           std::string& body) {
+  const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), &curl_easy_cleanup);
+  return get(handle.get(), settings, to, timeout, status, body);
 }
 
 std::string curl_command(const Settings& settings, const Destination& to) {
@@ -155,6 +160,14 @@ bool shows_service(const Settings& settings, long status) {
 }
 
 }  // namespace
+
+std::string get_with(void* easy, const Settings& settings, const std::string& address, Duration timeout,
+                     long& status) {
+  std::string body;
+  return get(easy, settings, destination_of_node(settings, "", address), timeout, status, body)
+      .value_or(Failure())
+      .error;
+}
 
 Value::Map Client::answer(const Value& request) {
   if (!settings_.ok()) return fatal_with(settings_.error().message);

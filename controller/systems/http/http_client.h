@@ -12,6 +12,11 @@
 
 namespace ordeal::http_system {
 
+/// One such GET with a handle of libcurl, which may keep its connection. Returns the error, or an empty text.
+/// `status` is set if a whole response came.
+[[nodiscard]] std::string get_with(void* easy, const Settings& settings, const std::string& address,
+                                   Duration timeout, long& status);
+
 class Client {
  public:
   /// Wrong settings become the fatal answer to `setup`, which is how a client program refuses a run.

@@ -5,6 +5,7 @@
 #include "common/quantity.h"
 #include "controller/systems/http/http_checker.h"
 #include "controller/systems/http/http_client.h"
+#include "controller/systems/http/service_client.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -93,6 +94,7 @@ Status run_program(const std::vector<std::string>& words) {
   const std::vector<std::string> options(words.begin() + (words.empty() ? 0 : 1), words.end());
   if (role == "client") return run_client(options);
   if (role == "generate") return run_generator(options);
+  if (role == "load") return run_service_load(options);
   if (role == "check") return run_checker(options);
   return invalid_argument("only a run starts this command. Use `ordeal run --system http`");
 }

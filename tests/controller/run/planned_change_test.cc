@@ -1,5 +1,6 @@
 // The rules for planned changes and for what a platform does, against a fake cluster in virtual time.
 
+#include "controller/verdict/change_causes.h"
 #include "controller/verdict/rounds.h"
 #include "tests/controller/run/fake_cluster.h"
 
@@ -12,6 +13,8 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
+using ::testing::Not;
+using ::testing::StartsWith;
 
 /// The anomalies with their hints, the vacuous codes, and the codes of what was not checked.
 /// `stall`: of the controller, just before the heal.
@@ -30,7 +33,7 @@ std::string platform_verdict(const Plan& plan, const Script& script, Duration st
   verdict::Decision decision;
   verdict::judge_changes(facts, decision);
   verdict::judge_platform_ends(facts, decision);
-  std::string text;
+  std::string text = verdict::uncounted_losses(facts, facts.faults.at(0));
   for (const Finding& finding : decision.findings) {
     for (const Witness& witness : finding.witnesses) text += witness.anomaly + ": " + witness.why;
   }
@@ -45,9 +48,12 @@ struct Rollout {
   std::vector<std::int64_t> drops_at_ms = {3500};
   Script script = {};
   Duration stall = {};
+  ChangeFacts facts = {};
 
   std::string verdict() {
-    script.measured = measured;
+    Value::Map all = JsonFields::write(facts);
+    all.insert(measured.begin(), measured.end());
+    script.measured = all;
     script.swallows = [this](const Call& call, Duration at) {
       return !call.of_examiner && std::ranges::any_of(drops_at_ms, [&](std::int64_t ms) {
         return ms <= at.ms() && at.ms() < ms + 20;
@@ -68,12 +74,12 @@ TEST(PlannedChange, MustLoseNoRequest) {
 TEST(PlannedChange, OfAnotherWorkloadMayLoseRequestsUnlessThePlanForbidsIt) {
   Rollout rollout;
   rollout.measured["lossless"] = false;
-  EXPECT_EQ(rollout.verdict(), "");
+  EXPECT_THAT(rollout.verdict(), StartsWith("these do not count: it lost"));
   rollout.plan.expect_lossless = true;
   EXPECT_THAT(rollout.verdict(), HasSubstr("requests-dropped"));
   rollout.measured["lossless"] = true;
   rollout.plan.expect_lossless = false;
-  EXPECT_EQ(rollout.verdict(), "");
+  EXPECT_THAT(rollout.verdict(), Not(HasSubstr("requests-dropped")));
 }
 
 TEST(PlannedChange, IsNotBlamedForAnErrorOfTheBaseline) {
@@ -101,7 +107,7 @@ TEST(PlannedChange, OfSeveralKindsOfWorkloadSaysThatItsRequestsDoNotCount) {
   Rollout rollout;
   rollout.measured["lossless"] = false;
   rollout.measured["mixed"] = true;
-  EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
+  EXPECT_THAT(rollout.verdict(), ::testing::EndsWith("unchecked change-requests"));
 }
 
 TEST(PlannedChange, IsNotBlamedForARequestThatHungBeforeIt) {
@@ -120,6 +126,7 @@ TEST(PlannedChange, IsNotBlamedForAnotherFault) {
 TEST(PlannedChange, IsNotBlamedWhileTheMachineIsBusy) {
   Rollout rollout;
   rollout.stall = seconds(1);
+  rollout.measured["pre_stop"] = true;
   EXPECT_EQ(rollout.verdict(), "vacuous stalled");
   rollout.measured["outcome"] = "blocked";
   EXPECT_THAT(rollout.verdict(), HasSubstr("eviction-blocked"));
@@ -135,6 +142,105 @@ TEST(PlannedChange, ThatLostRequestsSaysWhichOthersItWasNotBlamedFor) {
   rollout.stall = seconds(2);
   EXPECT_THAT(rollout.verdict(), HasSubstr("requests-dropped"));
   EXPECT_THAT(rollout.verdict(), ::testing::EndsWith("unchecked change-requests"));
+}
+
+/// A long one, in which only the load through the Service loses requests, this long after it was asked for.
+Rollout losing_at(std::int64_t ms, std::vector<ChangeFact> facts, bool cut = false) {
+  Rollout rollout{plan_with(event(seconds(1), seconds(12), {"rollout", "", "n1"}))};
+  rollout.plan.time_limit = seconds(17);
+  rollout.plan.load.rate = 20;
+  rollout.measured["pre_stop"] = true;
+  rollout.drops_at_ms.clear();
+  rollout.facts = {.facts = std::move(facts),
+                   .sent_before = 100,
+                   .sent_new = 500,
+                   .sent_kept = 400,
+                   .losses = {{ms, ms + 10, 4, "it broke", cut, cut}},
+                   .why_unsent = ""};
+  return rollout;
+}
+
+ChangeFact stop_of_pod(std::int64_t to_ms, bool has_pre_stop) {
+  return {.kind = ChangeFact::kStopped,
+          .from_ms = 2000,
+          .to_ms = to_ms,
+          .text = "pod a stopped",
+          .is_entry = true,
+          .has_pre_stop = has_pre_stop};
+}
+
+TEST(PlannedChange, SaysWhichLoadLostARequestAndWhatThePlatformReported) {
+  EXPECT_THAT(
+      losing_at(6400, {stop_of_pod(6500, true)}, /*cut=*/true).verdict(),
+      HasSubstr(
+          "lost 4 of 400 requests on kept connections through the Service (it broke). Events: at 3.0s, pod a "
+          "stopped. Hint: the usual cause is a server that exits with open requests"));
+  Rollout late;
+  late.facts.sent_new = 10;
+  EXPECT_THAT(late.verdict(), HasSubstr("as an ingress controller does"));
+  EXPECT_THAT(late.verdict(), HasSubstr("but none through the Service"));
+}
+
+TEST(PlannedChange, GetsOnlyAHintThatItsFactsSupport) {
+  ChangeFact failed = stop_of_pod(2500, true);
+  failed.hook_failed = true;
+  ChangeFact killed = stop_of_pod(9000, false);
+  killed.was_killed = true;
+  ChangeFact behind = stop_of_pod(6500, true);
+  behind.is_entry = false;
+  const ChangeFact joined{
+      .kind = ChangeFact::kJoined, .from_ms = 2000, .to_ms = 2000, .text = "", .has_readiness = true};
+  const ChangeFact empty{ChangeFact::kNoEndpoint, 2000, 5000, ""};
+  const std::vector<std::tuple<std::int64_t, std::vector<ChangeFact>, const char*>> cases = {
+      {2200, {joined, stop_of_pod(2500, false)}, "a missing `preStop`"},
+      {2200, {joined, failed}, "the `preStop` that failed"},
+      {2200, {joined, stop_of_pod(6500, true)}, "a `readinessProbe` that passes"},
+      {8900, {joined, killed}, "a program that does not end"},
+      {6400, {joined, behind}, "a server that exits with open requests"},
+      {3000, {{ChangeFact::kStranger, 2000, 5000, ""}}, "a Job whose pod"},
+      {3000, {{ChangeFact::kSelector, 1900, 1900, ""}, empty}, "a `selector`"}};
+  for (const auto& [ms, facts, hint] : cases)
+    EXPECT_THAT(losing_at(ms, facts).verdict(), HasSubstr(std::string("the usual cause is ") + hint));
+  for (const ChangeFact& fact : {stop_of_pod(2500, false), joined, empty}) {
+    EXPECT_THAT(
+        losing_at(9000, {fact}).verdict(),
+        ::testing::AllOf(HasSubstr("requests-dropped"), Not(HasSubstr("Hint")), Not(HasSubstr("Events"))));
+  }
+}
+
+TEST(PlannedChange, IsNotBlamedForWhatItsServiceLostBeforeItOrWhileTheCopyWasRestored) {
+  Rollout rollout = losing_at(5000, {});
+  rollout.facts.until_ms = 4000;
+  EXPECT_EQ(rollout.verdict(), "");
+  rollout.facts.until_ms = 0;
+  rollout.facts.from_ms = 1000;
+  rollout.facts.losses.push_back({500, 510, 1, "it broke"});
+  EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
+}
+
+TEST(PlannedChange, OnABusyMachineIsBlamedOnlyForWhatASettingDooms) {
+  for (const bool has_pre_stop : {false, true}) {
+    Rollout rollout = losing_at(2200, {stop_of_pod(2500, has_pre_stop)});
+    rollout.stall = seconds(12);
+    EXPECT_THAT(rollout.verdict(), HasSubstr(has_pre_stop ? "vacuous stalled" : "requests-dropped"));
+  }
+}
+
+TEST(PlannedChange, ThatTheApiServerRejectsHasFailed) {
+  Rollout rollout;
+  rollout.drops_at_ms.clear();
+  rollout.measured["outcome"] = "stuck";
+  rollout.facts.rejected = true;
+  rollout.stall = seconds(1);
+  EXPECT_THAT(rollout.verdict(), StartsWith("release-rejected: the rollout of web was rejected"));
+}
+
+TEST(PlannedChange, SaysWhatItsLoadLeavesOut) {
+  Rollout rollout;
+  rollout.drops_at_ms.clear();
+  rollout.facts.why_unsent = "there is no image";
+  rollout.facts.supervised = true;
+  EXPECT_EQ(rollout.verdict(), "unchecked change-serviceunchecked change-process");
 }
 
 TEST(PlannedChange, MustEndUnlessTheClusterHindersIt) {

@@ -11,6 +11,8 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_add_test(NAME systems_rules_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
   ordeal_add_test(NAME systems_assertions_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/assertions_test.py)
   ordeal_add_test(NAME systems_http_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py)
+  ordeal_add_test(NAME systems_service_load_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/service_load_test.py)
+  set_tests_properties(systems_service_load_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration)
   ordeal_add_test(NAME systems_commands_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Short)
   ordeal_add_test(NAME systems_commands_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Long)
   set_tests_properties(systems_commands_test systems_commands_long_test PROPERTIES

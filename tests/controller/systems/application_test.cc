@@ -154,19 +154,6 @@ TEST(Manifests, KeepTheBudgetAndTheAutoscalersLeastReplicas) {
   EXPECT_EQ(copy.components.at(0).replicas, 3U);
 }
 
-TEST(Manifests, SayThatAPreStopCannotSignalProcessOne) {
-  const auto notes = [](const std::string& script) {
-    return of_manifests(
-               "kind: Deployment\napiVersion: apps/v1\nmetadata: {name: web}\nspec: {template: {spec: "
-               "{containers: [{"
-               "image: web, lifecycle: {preStop: {exec: {command: [sh, -c, '" +
-               script + "']}}}}]}}}\n")
-        .notes;
-  };
-  EXPECT_THAT(notes("sleep 5; kill -s QUIT 1"), ::testing::Contains(HasSubstr("signals process 1")));
-  EXPECT_THAT(notes("kill $(cat pid); sleep 1"), ::testing::IsEmpty());
-}
-
 TEST(Manifests, AreReadAsKubernetesReadsThem) {
   const Application copy = of_manifests(deployment_with("activeDeadlineSeconds: 1e+06") +
                                         "---\nkind: Job\nmetadata: {generateName: web-}\nspec: {template: "

@@ -1,6 +1,7 @@
 #include "controller/env/k8s/api/pods.h"
 
 #include "controller/env/k8s/api/json.h"
+#include "controller/env/k8s/api/pod_spec.h"
 #include "controller/env/k8s/cluster/fault_events.h"
 #include "controller/env/namespaces.h"
 #include "os/clocks.h"
@@ -27,6 +28,12 @@ bool pull_is_hopeless(const Container& container) {
   return container.pull_failed && os::monotonic_now() >= *container.pull_failed + kPullPatience;
 }
 
+/// 0: it is not a time.
+std::int64_t seconds_since_1970(const std::string& time) {
+  std::tm parts{};
+  return ::strptime(time.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr ? 0 : ::timegm(&parts);
+}
+
 Container read_container(const json::value& status) {
   Container container;
   container.id = text_at(status, "/containerID");
@@ -42,6 +49,7 @@ Container read_container(const json::value& status) {
   container.exit_code = static_cast<int>(number_at(end, "/exitCode"));
   container.end_reason = text_at(end, "/reason");
   container.ended_start = text_at(end, "/startedAt");
+  container.ended_at = seconds_since_1970(text_at(end, "/finishedAt"));
   if (container.end_reason == "StartError") container.waiting = "StartError: " + text_at(end, "/message");
   return container;
 }
@@ -50,6 +58,9 @@ Container read_container(const json::value& status) {
 void read_limits(const json::value& spec, Pod& pod) {
   Container& container = pod.containers[text_at(spec, "/name")];
   container.is_sidecar = text_at(spec, "/restartPolicy") == "Always";
+  container.is_supervised = text_at(spec, "/command/0").ends_with("/ordeal-supervisor");
+  container.has_pre_stop = part_at(spec, "/lifecycle/preStop").is_object();
+  container.has_readiness = part_at(spec, "/readinessProbe").is_object();
   container.memory_limit = text_at(spec, "/resources/limits/memory");
   container.probed =
       part_at(spec, "/livenessProbe").is_object() || part_at(spec, "/startupProbe").is_object();
@@ -70,6 +81,10 @@ Pod read_pod(const json::value& object) {
   for (const auto& label : os::object_at(object, "/metadata/labels"))
     pod.labels[std::string(label.key())] = text_at(label.value(), "");
   pod.deleted = !text_at(object, "/metadata/deletionTimestamp").empty();
+  // The timestamp is that of the end of the grace period.
+  pod.deleted_at = seconds_since_1970(text_at(object, "/metadata/deletionTimestamp")) -
+                   number_at(object, "/metadata/deletionGracePeriodSeconds");
+  pod.main_container = text_at(default_container(object), "/name");
   pod.machine = text_at(object, "/spec/nodeName");
   pod.grace_seconds = number_at(object, "/spec/terminationGracePeriodSeconds");
   for (const json::value& owner : list_at(object, "/metadata/ownerReferences")) {
@@ -179,9 +194,7 @@ bool Container::starting() const {
 
 bool Container::meets_back_off(WallTime now) const {
   constexpr std::int64_t kForgottenAfterSeconds = 600;
-  std::tm parts{};
-  if (restarts == 0 || ::strptime(start.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return false;
-  return now.ns() / seconds(1).ns() - ::timegm(&parts) < kForgottenAfterSeconds;
+  return restarts > 0 && now.ns() / seconds(1).ns() - seconds_since_1970(start) < kForgottenAfterSeconds;
 }
 
 bool Container::failed_pull() const {
@@ -265,7 +278,16 @@ void ListWatch::take_list(const std::string& body) {
 
 void PodWatch::take_one(const json::value& object, bool is_gone) {
   const Pod changed = read_pod(object);
-  is_gone ? void(pods_.erase(changed.name)) : take_pod(changed, pod(changed.name));
+  if (!is_gone) return take_pod(changed, pod(changed.name));
+  gone_[changed.uid] = with_untold_ends(changed, pod(changed.name));
+  pods_.erase(changed.name);
+}
+
+const Pod* PodWatch::last_state(const Pod& pod) const {
+  if (const auto now = pods_.find(pod.name); now != pods_.end() && now->second.uid == pod.uid)
+    return &now->second;
+  const auto gone = gone_.find(pod.uid);
+  return gone == gone_.end() ? nullptr : &gone->second;
 }
 
 void PodWatch::take_all(const json::array& objects) {

@@ -37,13 +37,17 @@ struct Container {
   std::uint64_t restarts = 0;
   bool probed = false;  ///< it has a liveness or startup probe, so the kubelet may end it
   bool is_sidecar = false;
+  bool is_supervised = false;  ///< Ordeal's supervisor runs its program, which is then not process 1
+  bool has_pre_stop = false;
+  bool has_readiness = false;
   Duration patience;         ///< how long those probes may fail before it does
   std::string memory_limit;  ///< "96Mi"; empty: it has none
   // Of the last start that has ended.
   std::string ended_id;  ///< empty: none has
   int exit_code = 0;
-  std::string end_reason;   ///< "Error", "OOMKilled"; "Unknown" when its machine went down
-  std::string ended_start;  ///< its `start`
+  std::string end_reason;     ///< "Error", "OOMKilled"; "Unknown" when its machine went down
+  std::string ended_start;    ///< its `start`
+  std::int64_t ended_at = 0;  ///< in seconds since 1970, by its machine's clock; 0: unknown
 
   /// It has never run, and nothing says that it will not.
   [[nodiscard]] bool starting() const;
@@ -69,10 +73,12 @@ struct Pod {
   bool failed = false;  ///< for good, as when its machine has no room for it
   bool succeeded = false;
   bool ready = false;
-  bool disrupted = false;   ///< Kubernetes evicts or preempts it
-  bool stranded = false;    ///< deleted because its machine is dead, so it stays until that returns
-  bool deleted = false;     ///< and not gone yet
-  std::string unscheduled;  ///< why it has no machine
+  bool disrupted = false;       ///< Kubernetes evicts or preempts it
+  bool stranded = false;        ///< deleted because its machine is dead, so it stays until that returns
+  bool deleted = false;         ///< and not gone yet
+  std::int64_t deleted_at = 0;  ///< in seconds since 1970, by the API server's clock
+  std::string unscheduled;      ///< why it has no machine
+  std::string main_container;   ///< the one that kubectl takes
   std::map<std::string, Container> containers;  ///< of all kinds, by name
 
   /// One that has never run when there is no such container.
@@ -135,6 +141,8 @@ class PodWatch final : public ListWatch {
 
   [[nodiscard]] Pod pod(const std::string& name) const;
   [[nodiscard]] const std::map<std::string, Pod>& pods() const { return pods_; }
+  /// As it is, or as it was last if it has gone. Null: the watch did not see it go.
+  [[nodiscard]] const Pod* last_state(const Pod& pod) const;
   /// The names of the containers that have started in any of the pods, also in one that is gone.
   [[nodiscard]] const std::set<std::string>& started_containers() const { return started_; }
 
@@ -144,6 +152,7 @@ class PodWatch final : public ListWatch {
   void take_pod(Pod changed, const Pod& before);
 
   std::map<std::string, Pod> pods_;
+  std::map<std::string, Pod> gone_;  ///< by uid
   std::set<std::string> started_;
 };
 

@@ -44,8 +44,7 @@ WorkloadState read_workload(const json::value& object) {
                      (on_delete || status("updatedReplicas") + spared >= status("replicas"));
   state.is_settled = state.is_updated && status("replicas") == state.replicas &&
                      status("availableReplicas") == state.replicas;
-  state.is_lossless =
-      is_deployment && state.replicas > 1 && text_at(object, "/spec/strategy/type") != "Recreate";
+  state.is_rolling = is_deployment && text_at(object, "/spec/strategy/type") != "Recreate";
   const json::value& container = default_container(part_at(object, "/spec/template"));
   state.has_pre_stop = part_at(container, "/lifecycle/preStop").is_object();
   state.has_readiness = part_at(container, "/readinessProbe").is_object();
@@ -107,12 +106,19 @@ std::vector<std::string> restore_own_replicas(Api& api, const std::vector<Worklo
   return left;
 }
 
+std::vector<json::value> budgets_of(const json::value& budgets, const Pod& pod) {
+  std::vector<json::value> own;
+  for (const json::value& budget : list_at(budgets, "/items")) {
+    const json::value& selector = part_at(budget, "/spec/selector");
+    if (!selector.is_null() && selector_takes(selector, pod.labels)) own.push_back(budget);
+  }
+  return own;
+}
+
 std::string why_blocked_for_good(const json::value& budgets, const Pod& pod) {
   std::vector<std::string> names;
   std::string why;
-  for (const json::value& budget : list_at(budgets, "/items")) {
-    const json::value& selector = part_at(budget, "/spec/selector");
-    if (selector.is_null() || !selector_takes(selector, pod.labels)) continue;
+  for (const json::value& budget : budgets_of(budgets, pod)) {
     names.push_back(text_at(budget, "/metadata/name"));
     const std::int64_t healthy = number_at(budget, "/status/currentHealthy");
     if (number_at(budget, "/status/disruptionsAllowed") == 0 && healthy > 0 &&

@@ -18,7 +18,7 @@ struct WorkloadState {
   std::int64_t replicas = 0;
   bool is_updated = false;    ///< no pod waits for a newer template
   bool is_settled = false;    ///< besides, it has its replicas, and all are available
-  bool is_lossless = false;   ///< a Deployment with several replicas and a rolling update
+  bool is_rolling = false;    ///< a Deployment with a rolling update
   bool has_pre_stop = false;  ///< its default container
   bool has_readiness = false;
   bool is_scaled = false;      ///< by a run, which has not undone that
@@ -43,7 +43,9 @@ struct WorkloadState {
                                                             const std::vector<WorkloadName>& workloads,
                                                             const std::string& controller);
 
-/// Of a list of PodDisruptionBudgets: why those of this pod will never allow its eviction. Empty: they may.
+/// Of a list of PodDisruptionBudgets: those that select the pod.
+[[nodiscard]] std::vector<boost::json::value> budgets_of(const boost::json::value& budgets, const Pod& pod);
+/// Of such a list: why those of this pod will never allow its eviction. Empty: they may.
 [[nodiscard]] std::string why_blocked_for_good(const boost::json::value& budgets, const Pod& pod);
 
 }  // namespace ordeal::env::k8s

@@ -51,9 +51,9 @@ Status send_agents_away(PodWatch& watch, const std::string& run, const std::stri
 
 class AttachedSet final : public PodCluster {
  public:
-  AttachedSet(std::string image, ClusterOptions options, Access access)
+  AttachedSet(Settings settings, ClusterOptions options, Access access)
       : PodCluster(std::move(options), std::move(access)),
-        image_(std::move(image)),
+        settings_(std::move(settings)),
         has_agents_(options_.plan == nullptr || needs_agents(*options_.plan)),
         changes_(options_.plan != nullptr && has_changes(*options_.plan)) {}
   // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
@@ -83,10 +83,10 @@ class AttachedSet final : public PodCluster {
     caretaker_ = docker::Caretaker([this] {
       Api own(api_.access());
       PodWatch pods(own, target_.selector);
-      static_cast<void>(unscale(own));  // Ignored, as is the next: there is nobody left to tell.
+      static_cast<void>(undo_changes(own));  // Ignored, as is the next: there is nobody left to tell.
       static_cast<void>(send_agents_away(pods, run_, token_).ok());
     });
-    Status ready = changes_ ? follow_services() : Status();
+    Status ready = changes_ ? follow_services(settings_) : Status();
     if (ready.ok() && has_agents_) ready = claim();
     if (ready.ok()) ready = meet_agents();
     return ready.ok() && has_extra_agents() ? meet_extra_agents() : ready;
@@ -94,7 +94,7 @@ class AttachedSet final : public PodCluster {
 
   std::vector<std::string> stop() override {
     if (!std::exchange(attached_, false)) return {};
-    std::vector<std::string> left = unscale(api_);
+    std::vector<std::string> left = undo_changes(api_);
     if (Status gone = send_agents_away(*watch_, run_, token_); !gone.ok())
       left.push_back(gone.error().message);
     caretaker_.dismiss();
@@ -256,7 +256,8 @@ class AttachedSet final : public PodCluster {
     bool asks_agents = false;  ///< the last fault was a pause, which the kubelet cannot see
   };
 
-  [[nodiscard]] std::vector<std::string> unscale(Api& api) const {
+  [[nodiscard]] std::vector<std::string> undo_changes(Api& api) const {
+    if (changes_ && !image_.empty()) service_load_.remove_pod(api);
     return changes_ ? restore_own_replicas(api, target_.workloads, controller_) : std::vector<std::string>();
   }
 
@@ -555,7 +556,8 @@ class AttachedSet final : public PodCluster {
                              duplicates_})};
   }
 
-  const std::string image_;
+  const Settings settings_;
+  const std::string image_ = settings_.image;
   const bool has_agents_;
   const bool changes_;  ///< the plan has planned changes
   const std::string controller_ = docker::controller_name();
@@ -575,7 +577,7 @@ class AttachedSet final : public PodCluster {
 
 Result<std::unique_ptr<Cluster>> attach_to_stateful_set(const Settings& settings, Access access,
                                                         ClusterOptions options) {
-  auto cluster = std::make_unique<AttachedSet>(settings.image, std::move(options), std::move(access));
+  auto cluster = std::make_unique<AttachedSet>(settings, std::move(options), std::move(access));
   if (Status status = cluster->set_up(); !status.ok()) return status.error();
   return std::unique_ptr<Cluster>(std::move(cluster));
 }

@@ -53,6 +53,14 @@ ChangeFault change_of(const FaultSpec& spec) {
   return change != nullptr ? *change : ChangeFault{ChangeFault::Action::kEvict, nodes_concerned(spec)};
 }
 
+std::set<WorkloadName> entries_of(const Release& release) {
+  std::set<WorkloadName> entries;
+  for (const Release::Node& node : release.release_nodes()) {
+    if (node.gets_requests) entries.insert(node.workload);
+  }
+  return entries;
+}
+
 }  // namespace
 
 Async<Status> Release::upgrade(ApiWaiter& /*api*/, NextRelease /*next*/, UpgradeSteps& /*steps*/) {
@@ -63,11 +71,8 @@ PlannedChange::PlannedChange(Release& release, ApiWaiter& api, const FaultSpec& 
     : release_(release),
       api_(api),
       deletes_(!std::holds_alternative<ChangeFault>(spec)),
-      fault_(change_of(spec)) {
-  for (const auto& [name, pod] : release_.current_pods()) {
-    if (pod.ready) ready_.insert(pod.uid);
-  }
-}
+      fault_(change_of(spec)),
+      log_(release.pod_watch(), release.service_entry(), entries_of(release), began_) {}
 
 Async<Nothing> PlannedChange::carry_out() {
   Status done;
@@ -75,11 +80,20 @@ Async<Nothing> PlannedChange::carry_out() {
     done = co_await upgrade();
   } else {
     done = co_await read_workloads();
+    std::vector<WorkloadName> stopping;
+    // Any other workload would be harmed more by the further rollouts than by the change.
+    for (const auto& [workload, state] : workloads_) {
+      if (!deletes_ && (fault_.action == Action::kRollout || is_lossless(state)))
+        stopping.push_back(workload);
+    }
+    if (done.ok()) done = co_await remove_supervisors(std::move(stopping));
+    if (done.ok()) co_await begin_measuring();
   }
   if (done.ok() && fault_.action == Action::kRollout) done = co_await roll_out();
   if (done.ok() && fault_.action == Action::kScale) done = co_await scale();
   if (done.ok() && fault_.action == Action::kEvict) done = co_await remove_pods();
   conclude(done);
+  wants_load_ = wants_load_ && has_begun_;
   is_over_ = true;
   co_return Nothing();
 }
@@ -94,6 +108,18 @@ void PlannedChange::expect(NodeId node) {
   if (expected_.insert(node).second) release_.expect_replacement(node, true);
 }
 
+void PlannedChange::expect_all(const WorkloadName& workload) {
+  for (const Release::Node& node : release_.release_nodes()) {
+    if (node.workload == workload) expect(node.id);
+  }
+}
+
+/// Nothing takes the place of a single replica before its eviction.
+bool PlannedChange::is_lossless(const WorkloadState& state) const {
+  return state.is_rolling && state.replicas >= release_.lossless_replicas() &&
+         (state.replicas > 1 || fault_.action != Action::kEvict);
+}
+
 void PlannedChange::close() {
   // The pods of a change that has not ended may still go.
   if (has_begun_ && !has_ended() && outcome_ != "blocked") return;
@@ -102,9 +128,7 @@ void PlannedChange::close() {
 
 void PlannedChange::take_workload(const WorkloadName& workload, const WorkloadState& state) {
   workloads_.emplace(workload, state);
-  for (const Release::Node& node : release_.release_nodes()) {
-    if (node.workload == workload && fault_.action != Action::kEvict) expect(node.id);
-  }
+  if (fault_.action != Action::kEvict) expect_all(workload);
 }
 
 Async<Status> PlannedChange::read_workloads() {
@@ -138,6 +162,12 @@ Async<Status> PlannedChange::roll_out() {
     if (!state.why_no_rollout.empty()) co_return declined(workload, state.why_no_rollout);
   }
   for (const auto& entry : workloads_) {
+    if (const auto spec = supervised_.find(entry.first); spec != supervised_.end()) {
+      // One rollout both stops the real pods and brings the supervisor back.
+      const Status replaced = co_await replace_pod_spec(entry.first, spec->second);
+      if (!replaced.ok()) co_return replaced;
+      continue;
+    }
     const Result<std::string> patched =
         co_await api_.ask("PATCH", resource_of(entry.first), restart_patch(os::now().wall));
     if (!patched.ok()) co_return patched.error();
@@ -165,7 +195,14 @@ Async<Status> PlannedChange::scale() {
 }
 
 Async<Nothing> PlannedChange::undo() {
-  if (fault_.action != Action::kScale || !has_begun_) co_return Nothing();
+  if (!has_begun_) co_return Nothing();
+  if (fault_.action == Action::kScale && is_measuring_) conclude(co_await scale_back());
+  co_await end_measuring();
+  conclude(co_await restore_copy());
+  co_return Nothing();
+}
+
+Async<Status> PlannedChange::scale_back() {
   Status done;
   for (const auto& entry : workloads_) {
     Result<std::string> object = co_await api_.ask("GET", resource_of(entry.first));
@@ -175,21 +212,25 @@ Async<Nothing> PlannedChange::undo() {
   }
   progressed_ = os::monotonic_now();
   if (done.ok()) done = co_await await_workloads();
-  conclude(done);
-  co_return Nothing();
+  co_return done;
 }
 
 Async<Status> PlannedChange::upgrade() {
-  has_begun_ = true;
   // Before the upgrade, because the pods that stop are those of the old templates.
   std::map<WorkloadName, WorkloadState> before;
+  std::vector<WorkloadName> stopping;
   for (const Release::Node& node : release_.release_nodes()) {
     expect(node.id);
     if (before.contains(node.workload)) continue;
     const Result<std::string> object = co_await api_.ask("GET", resource_of(node.workload));
     if (!object.ok()) co_return object.error();
     before[node.workload] = read_workload(read_json(*object));
+    if (release_.is_changed_by(fault_.next, node.workload)) stopping.push_back(node.workload);
   }
+  const Status prepared = co_await remove_supervisors(std::move(stopping));
+  if (!prepared.ok()) co_return prepared;
+  co_await begin_measuring();
+  has_begun_ = true;
   const Status applied = co_await release_.upgrade(api_, fault_.next, steps_);
   for (const WorkloadName& workload : steps_.workloads) {
     const Result<std::string> object = co_await api_.ask("GET", resource_of(workload));
@@ -197,13 +238,21 @@ Async<Status> PlannedChange::upgrade() {
     WorkloadState state = read_workload(read_json(*object));
     const auto old = before.find(workload);
     state.has_pre_stop = old == before.end() || old->second.has_pre_stop;
-    state.is_lossless = old == before.end() || (state.is_lossless && old->second.replicas > 1);
+    const std::int64_t nodes =
+        std::ranges::count(release_.release_nodes(), workload, &Release::Node::workload);
+    if (state.replicas < nodes) lowered_[workload] = nodes;
+    // A new workload has no pod to stop.
+    state.is_rolling = state.is_rolling || old == before.end();
+    state.replicas = old == before.end() ? release_.lossless_replicas() : old->second.replicas;
     take_workload(workload, state);
   }
-  if (steps_.hook_failed) outcome_ = "stuck";
+  if (steps_.hook_failed || steps_.was_rejected) outcome_ = "stuck";
   if (!applied.ok()) co_return applied;
   progressed_ = os::monotonic_now();
-  co_return co_await await_workloads();
+  const Status settled = co_await await_workloads();
+  // The pods that are left have to show that they can serve alone.
+  if (settled.ok() && !lowered_.empty()) co_await api_.pause(kScaledForMin);
+  co_return settled;
 }
 
 Async<Status> PlannedChange::remove_pod(Pod pod) {
@@ -249,10 +298,13 @@ Async<Status> PlannedChange::remove_pods() {
     left = std::move(refused);
     if (left.empty()) break;
     const Result<std::string> budgets = co_await api_.ask("GET", "poddisruptionbudgets");
-    const std::string why = why_blocked_for_good(read_json(budgets.ok() ? *budgets : ""), left.front());
+    const json::value listed = read_json(budgets.ok() ? *budgets : "");
+    const std::string why = why_blocked_for_good(listed, left.front());
     if (why.empty()) unblocked = os::monotonic_now();
     if (os::monotonic_now() > unblocked + kBlockedAfter) {
       outcome_ = "blocked";
+      if (budgets_of(listed, left.front()).size() > 1)
+        log_.add(ChangeFact::kBudgets, "several budgets select the pod " + left.front().name, unblocked);
       co_return not_yet(fmt::format("pod {} cannot go, because {}", left.front().name, why));
     }
     const Status goes_on = co_await wait_a_moment();
@@ -281,8 +333,11 @@ Async<Status> PlannedChange::await_workloads() {
     const Status goes_on = co_await wait_a_moment();
     if (!goes_on.ok()) co_return goes_on;
     bool is_settled = true;
-    for (const auto& entry : workloads_) {
-      const Result<std::string> object = co_await api_.ask("GET", resource_of(entry.first));
+    std::set<WorkloadName> all;
+    for (const auto& entry : workloads_) all.insert(entry.first);
+    for (const auto& entry : supervised_) all.insert(entry.first);
+    for (const WorkloadName& workload : all) {
+      const Result<std::string> object = co_await api_.ask("GET", resource_of(workload));
       const WorkloadState state = read_workload(read_json(object.ok() ? *object : ""));
       is_settled = is_settled && object.ok() && state.is_settled;
     }
@@ -300,6 +355,7 @@ Async<Status> PlannedChange::wait_a_moment() {
 }
 
 Error PlannedChange::give_up() {
+  has_given_up_ = true;
   const std::vector<Pod> pods = own_pods();
   const auto late = std::ranges::find_if_not(pods, is_up);
   // Without a pod to blame, a quota may refuse the new ones, or the API server may be away.
@@ -312,23 +368,28 @@ Error PlannedChange::give_up() {
 std::vector<Pod> PlannedChange::own_pods() const {
   std::vector<Pod> pods;
   for (const auto& [name, pod] : release_.current_pods()) {
-    const bool is_own = workloads_.contains(pod.owner) || steps_.workloads.contains(pod.owner);
+    const bool is_own = workloads_.contains(pod.owner) || steps_.workloads.contains(pod.owner) ||
+                        supervised_.contains(pod.owner);
     if (is_own && (pod.deleted || !(pod.failed || pod.succeeded))) pods.push_back(pod);
   }
   return pods;
 }
 
-void PlannedChange::observe() {
+void PlannedChange::observe(const std::vector<ServiceRequest>& requests) {
+  if (why_unsent_.empty() && (wants_load_ || is_measuring_)) log_.take(requests);
   const MonotonicTime now = os::monotonic_now();
   const std::vector<Pod> pods = own_pods();
   for (const Pod& pod : pods) {
     if (seen_.insert(fmt::format("{} {} {}", pod.uid, pod.ready, pod.deleted)).second) progressed_ = now;
-    if (pod.ready && ready_.insert(pod.uid).second) ready_ms_.emplace_back((now - began_).ms());
+    if (is_measuring_ && pod.ready && ready_.insert(pod.uid).second)
+      ready_ms_.emplace_back((now - began_).ms());
   }
   const auto is_away = [&](const Release::Node& node) {
     return workloads_.contains(node.workload) && count_up(pods, node.workload) == 0;
   };
-  if (std::ranges::any_of(release_.release_nodes(), is_away)) away_ = away_ + (now - observed_);
+  if (is_measuring_ && std::ranges::any_of(release_.release_nodes(), is_away))
+    away_ = away_ + (now - observed_);
+  if (is_measuring_) log_.observe(pods);
   observed_ = now;
 }
 
@@ -338,27 +399,36 @@ Value::Map PlannedChange::measured() const {
   };
   std::vector<std::string> names;
   for (const auto& entry : workloads_) names.push_back(entry.first.name);
-  const auto is_lossless = [](const auto& each) { return each.second.is_lossless; };
-  ChangeRecord record{
-      .outcome = outcome_,
-      .problem = problem_,
-      .workloads = names.empty() ? "the release" : fmt::format("{}", fmt::join(names, ", ")),
-      .no_workload = workloads_.empty(),
-      .lossless = all(&WorkloadState::is_lossless),
-      .mixed = std::ranges::any_of(workloads_, is_lossless) && !all(&WorkloadState::is_lossless),
-      .pre_stop = all(&WorkloadState::has_pre_stop),
-      .readiness = all(&WorkloadState::has_readiness),
-      .away_ms = away_.ms(),
-      .ready_ms = ready_ms_,
-      .hooks = steps_.ran_hooks,
-      .hooks_ms = (steps_.applied.value_or(observed_) - began_).ms(),
-      .hook_failed = steps_.hook_failed};
+  const auto must_lose_none = [this](const auto& each) { return is_lossless(each.second); };
+  const bool all_lossless = std::ranges::all_of(workloads_, must_lose_none);
+  ChangeRecord record{.outcome = outcome_,
+                      .problem = problem_,
+                      .workloads = names.empty() ? "the release" : fmt::format("{}", fmt::join(names, ", ")),
+                      .no_workload = workloads_.empty(),
+                      .lossless = all_lossless,
+                      .mixed = std::ranges::any_of(workloads_, must_lose_none) && !all_lossless,
+                      .pre_stop = all(&WorkloadState::has_pre_stop),
+                      .readiness = all(&WorkloadState::has_readiness),
+                      .away_ms = away_.ms(),
+                      .ready_ms = ready_ms_,
+                      .hooks = steps_.ran_hooks,
+                      .hooks_ms = (steps_.applied.value_or(observed_) - began_).ms(),
+                      .hook_failed = steps_.hook_failed};
   for (const Release::Node& node : release_.release_nodes()) {
     if (!workloads_.contains(node.workload)) continue;
     if (node.workload.is_custom()) record.of_operator = true;
     if (node.gets_requests && !node.has_service) record.without_service = true;
   }
-  return JsonFields::write(record);
+  ChangeFacts facts = log_.facts();
+  if (restoring_) facts.until_ms = (*restoring_ - began_).ms();
+  facts.why_unsent = why_unsent_;
+  // A load that had no baseline shows nothing.
+  if (!log_.has_served()) facts.losses.clear();
+  facts.rejected = steps_.was_rejected;
+  facts.jobs = steps_.ran_jobs;
+  Value::Map members = JsonFields::write(record);
+  members.merge(JsonFields::write(facts));
+  return members;
 }
 
 }  // namespace ordeal::env::k8s

@@ -60,7 +60,9 @@ class ChangeInjector final : public FaultInjector {
 
   Async<Nothing> observe() {
     for (std::map<NodeId, std::string> pods;;) {
-      for (auto& [fault, open] : changes_) open->observe();
+      const std::vector<ServiceRequest> requests = release_.service_load().poll(
+          std::ranges::any_of(changes_, [](const auto& entry) { return entry.second->wants_load(); }));
+      for (auto& [fault, open] : changes_) open->observe(requests);
       for (const Release::Node& node : release_.release_nodes()) {
         const std::string before = std::exchange(pods[node.id], node.pod);
         if (!before.empty() && before != node.pod && events_.note)

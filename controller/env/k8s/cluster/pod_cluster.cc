@@ -28,6 +28,11 @@ void append_lines(const std::string& file, const std::vector<std::string>& lines
   for (const std::string& line : lines) stream << line << '\n';
 }
 
+/// With these codes, a shell and the supervisor say that a command is missing or cannot be executed.
+bool could_not_run(int exit_code) {
+  return exit_code == 126 || exit_code == 127;
+}
+
 }  // namespace
 
 PodCluster::PodCluster(ClusterOptions options, Access access)
@@ -213,7 +218,7 @@ void PodCluster::poll() {
 }
 
 /// A pod that is deleted, or whose machine went down, is no death of the node: it is lost, and may return.
-void PodCluster::note_end(const Member& member, const Pod& pod, const std::string& container,
+void PodCluster::note_end(Member& member, const Pod& pod, const std::string& container,
                           std::string& known_end) {
   const Container& node = pod.container(container);
   const bool striking = known_end == node.id;  // and `ended_id` may still be of the one before
@@ -224,14 +229,15 @@ void PodCluster::note_end(const Member& member, const Pod& pod, const std::strin
   bool outside = node.exit_code == 0 || node.exit_code == 128 + SIGKILL || node.exit_code == 128 + SIGTERM;
   // A program may answer the kubelet's SIGTERM with any exit code. The load waits for this one question: an
   // end that was told later could miss the history.
-  std::string stopped = options_.attach.empty() ? "" : printable(why_stopped(api_, pod, container));
-  if (!outside && stopped.empty() && !options_.attach.empty() && may_be_stopped_unseen(api_, pod, container))
+  std::string stopped = is_kubelets(node) ? printable(why_stopped(api_, pod, container)) : "";
+  if (!outside && stopped.empty() && is_kubelets(node) && may_be_stopped_unseen(api_, pod, container))
     stopped = "a crash or the liveness probe (the pod's events are incomplete and do not say which)";
   const bool is_own_exit = stopped.empty() && (node.exit_code == 0 || !outside) &&
                            node.end_reason != "StartError" && node.end_reason != kEndNotKept;
-  if (is_own_exit && !options_.attach.empty() &&
+  if (is_own_exit && is_kubelets(node) &&
       std::ranges::count(options_.system.restart_codes, node.exit_code) > 0) {
     ++restarts_[member.node];
+    if (could_not_run(node.exit_code)) ++member.failed_starts;
     return;
   }
   outside = outside || !stopped.empty() || node.end_reason == "StartError";
@@ -355,6 +361,7 @@ void SupervisedPods::on_node_line(Member& member, const std::string& line) {
   if (end->restarted) {
     ++restarts_[member.node];
     member.restarted = os::monotonic_now();
+    if (could_not_run(end->exit_code)) ++member.failed_starts;
   }
   const std::string log = log_of(member, "node");
   std::optional<NodeDeath> death = replica_death(member.node, end, log);

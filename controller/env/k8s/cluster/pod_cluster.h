@@ -52,7 +52,10 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   [[nodiscard]] Placement placement() const override;
 
   [[nodiscard]] std::vector<Node> release_nodes() const override;
-  [[nodiscard]] const std::map<std::string, Pod>& current_pods() const override { return watch_->pods(); }
+  [[nodiscard]] const PodWatch& pod_watch() const override { return *watch_; }
+  [[nodiscard]] const ServiceEntry* service_entry() const override { return entry_ ? &*entry_ : nullptr; }
+  [[nodiscard]] ServiceLoad& service_load() override { return service_load_; }
+  [[nodiscard]] std::uint32_t lossless_replicas() const override { return options_.system.lossless_replicas; }
   void expect_replacement(NodeId node, bool expected) override {
     member_of(node).expected += expected ? 1 : -1;
   }
@@ -95,6 +98,7 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
     bool was_ready = false;
     bool has_entered = false;                ///< its Service has had its pod, so its requests go through that
     std::optional<MonotonicTime> restarted;  ///< its program, when the supervisor last did that
+    int failed_starts = 0;                   ///< of its program, because a command could not be run
     LogStream node_log;
     LogStream agent_log;
     std::deque<Companion> companions;
@@ -107,8 +111,8 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   [[nodiscard]] Status watch(const std::string& selector, const std::vector<std::string>& pods,
                              const std::vector<std::string>& containers,
                              const std::vector<std::string>& more = {});
-  /// From now on the load follows the Services of the nodes.
-  [[nodiscard]] Status follow_services();
+  /// From now on the load follows the Services of the nodes. Planned changes also get a load through them.
+  [[nodiscard]] Status follow_services(const Settings& settings);
   /// kInvalidArgument: the plan targets a zone, but none is known.
   [[nodiscard]] Status learn_zones();
   /// Until all agents run, know each other, and have said that they can do what the plan has.
@@ -139,6 +143,10 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   virtual void on_pods() {}
   /// Whether what the kubelet does to a container is a result of the run. It is for an application.
   [[nodiscard]] bool judges_kubelet() const { return !options_.node_names.empty(); }
+  /// Whether the kubelet starts the container's program again when it exits, and not Ordeal's supervisor.
+  [[nodiscard]] bool is_kubelets(const Container& container) const {
+    return !options_.attach.empty() || (is_copy() && !container.is_supervised);
+  }
   void note_memory_end(const Member& member, const Pod& pod, const std::string& container);
 
   ClusterOptions options_;
@@ -150,6 +158,7 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   std::vector<Endpoint> endpoints_;
   std::vector<Death> deaths_;  ///< not told yet
   std::map<NodeId, std::int64_t> restarts_;
+  ServiceLoad service_load_{run_};
   docker::Caretaker caretaker_;
 
  private:
@@ -157,7 +166,7 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   [[nodiscard]] Status check_agents() const;
   void greet_agents() const;
   void note_search(Member& member);
-  void note_end(const Member& member, const Pod& pod, const std::string& container, std::string& known_end);
+  void note_end(Member& member, const Pod& pod, const std::string& container, std::string& known_end);
   /// True: a probe or the memory limit has ended the container, and that is told.
   bool note_kubelet_end(const Member& member, const Pod& pod, const std::string& container);
   void note_other_ends(const Member& member, const Pod& pod);

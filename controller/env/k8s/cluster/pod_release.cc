@@ -13,7 +13,7 @@
 
 namespace ordeal::env::k8s {
 
-Status PodCluster::follow_services() {
+Status PodCluster::follow_services(const Settings& settings) {
   std::vector<Pod> pods;
   for (const Member& member : members_) pods.push_back(pod_of(member));
   const auto services = find_services(api_, pods);
@@ -22,6 +22,13 @@ Status PodCluster::follow_services() {
     entry_.emplace(api_, *watch_, *services);
     if (Status listed = entry_->wait_until(kPodStartLimit, [] { return Status(); }); !listed.ok())
       return listed;
+  }
+  if (options_.plan != nullptr && has_changes(*options_.plan) && options_.plan->expect_lossless != false) {
+    std::vector<std::string> entries;
+    for (const Node& node : release_nodes()) {
+      if (node.gets_requests) entries.push_back(node.pod);
+    }
+    service_load_.set_up(api_, settings, options_, entries);
   }
   poll_pods();
   return {};
@@ -97,7 +104,7 @@ bool PodCluster::note_kubelet_end(const Member& member, const Pod& pod, const st
   // A machine that runs out of memory or evicts the pod says nothing about the release.
   if (!by_probe && (ended.end_reason == "OOMKilled" || pod.failed || pod.disrupted)) return false;
   // The kubelet may have dropped its event, but nobody else stops our supervisor.
-  const bool is_supervised = is_copy() && container == member.container;
+  const bool is_supervised = is_copy() && ended.is_supervised;
   if (!by_probe &&
       !(is_supervised && ended.probed && (ended.exit_code == 0 || ended.exit_code == 128 + SIGKILL)))
     return false;

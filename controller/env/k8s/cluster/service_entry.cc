@@ -52,6 +52,33 @@ Result<std::map<WorkloadName, std::string>> find_services(Api& api, const std::v
   return services;
 }
 
+std::string find_service_address(const json::value& services, const json::value& pod, std::int64_t port) {
+  const auto leads_there = [&](const json::value& target) {
+    for (const json::value& container : list_at(pod, "/spec/containers")) {
+      for (const json::value& named : list_at(container, "/ports")) {
+        if (part_at(named, "/name") == target) return number_at(named, "/containerPort");
+      }
+    }
+    return number_at(target, "");
+  };
+  std::string address;
+  int best = -1;
+  for (const json::value& service : list_at(services, "/items")) {
+    for (const json::value& offered : list_at(service, "/spec/ports")) {
+      const std::int64_t target = leads_there(part_at(offered, "/targetPort"));
+      if (!selects_pod(service, pod) || rank_of_service(service) <= best ||
+          text_at(offered, "/protocol") != "TCP" || (port != 0 && target != port))
+        continue;
+      best = rank_of_service(service);
+      const std::string own = text_at(service, "/spec/clusterIP");
+      address = own == "None" ? fmt::format("{}.{}.svc:{}", text_at(service, "/metadata/name"),
+                                            text_at(service, "/metadata/namespace"), target)
+                              : fmt::format("{}:{}", own, number_at(offered, "/port"));
+    }
+  }
+  return address;
+}
+
 void ServiceRoutes::update(const std::set<End>& ready, MonotonicTime now) {
   for (auto& [end, removed] : ends_) removed = removed.value_or(now);
   for (const End& end : ready) ends_[end].reset();
@@ -78,32 +105,47 @@ ServiceEntry::ServiceEntry(Api& api, const PodWatch& pods, std::map<WorkloadName
 
 void ServiceEntry::take_all(const json::array& objects) {
   slices_.clear();
+  terminating_.clear();
   for (const json::value& object : objects) take_one(object, false);
   update();
 }
 
 void ServiceEntry::take_one(const json::value& object, bool is_gone) {
   std::set<ServiceRoutes::End>& ends = slices_[text_at(object, "/metadata/name")] = {};
+  std::set<ServiceRoutes::End>& terminating = terminating_[text_at(object, "/metadata/name")] = {};
   const std::string service = text_at(object, "/metadata/labels/kubernetes.io~1service-name");
   for (const json::value& endpoint : list_at(object, "/endpoints")) {
     if (const std::string zone = text_at(endpoint, "/zone"); !zone.empty())
       zones_[text_at(endpoint, "/nodeName")] = zone;
-    if (!is_gone && text_at(object, "/addressType") == "IPv4" && flag_at(endpoint, "/conditions/ready"))
-      ends.insert({service, text_at(endpoint, "/addresses/0"), text_at(endpoint, "/targetRef/name")});
+    if (is_gone || text_at(object, "/addressType") != "IPv4") continue;
+    const ServiceRoutes::End end{service, text_at(endpoint, "/addresses/0"),
+                                 text_at(endpoint, "/targetRef/name")};
+    if (flag_at(endpoint, "/conditions/ready")) ends.insert(end);
+    if (flag_at(endpoint, "/conditions/serving") && flag_at(endpoint, "/conditions/terminating"))
+      terminating.insert(end);
   }
   update();
 }
 
-/// A Service may also lead to pods that are no part of the test. They get no request.
+std::set<ServiceRoutes::End> ServiceEntry::ends_of(const std::string& service) const {
+  std::set<ServiceRoutes::End> found;
+  for (const auto* slices : {&slices_, &terminating_}) {
+    for (const auto& [name, ends] : *slices)
+      std::ranges::copy_if(ends, std::inserter(found, found.end()),
+                           [&](const ServiceRoutes::End& end) { return end.service == service; });
+    if (!found.empty()) break;
+  }
+  return found;
+}
+
+/// A Service may also lead to pods that are no part of the test. They get no request of this load.
 void ServiceEntry::update() {
   std::set<ServiceRoutes::End> ready;
-  for (const auto& [name, ends] : slices_) {
-    for (ServiceRoutes::End end : ends) {
+  for (const auto& [workload, service] : services_) {
+    for (ServiceRoutes::End end : ends_of(service)) {
       const auto pod = pods_.pods().find(end.pod);
-      if (pod == pods_.pods().end()) continue;
-      const auto service = services_.find(pod->second.owner);
-      if (service == services_.end() || service->second != end.service) continue;
-      end.service = pod->second.owner.name;
+      if (pod == pods_.pods().end() || pod->second.owner != workload) continue;
+      end.service = workload.name;
       ready.insert(std::move(end));
     }
   }

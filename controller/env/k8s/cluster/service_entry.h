@@ -1,6 +1,6 @@
 #pragma once
-// The load enters through the Services. It follows their EndpointSlices, as an ingress controller does, and
-// so learns of a removal one second late. A pod that stops listening at once then loses requests here too.
+// The plan's load stands for an ingress controller. It follows the EndpointSlices of the Services, and learns
+// of a removal one second late. service_load.h has the load that goes through the Services themselves.
 
 #include "controller/env/k8s/api/pods.h"
 
@@ -15,6 +15,11 @@ namespace ordeal::env::k8s {
 /// The Service that leads to each workload of these pods. A workload without one is left out.
 [[nodiscard]] Result<std::map<WorkloadName, std::string>> find_services(Api& api,
                                                                         const std::vector<Pod>& pods);
+
+/// Of a list of Services: the "HOST:PORT" by which clients in the cluster reach this port of the pod. Port 0
+/// is any. Empty: none leads there.
+[[nodiscard]] std::string find_service_address(const boost::json::value& services,
+                                               const boost::json::value& pod, std::int64_t port);
 
 /// Which addresses a Service has, and which of them gets the next request. Pure.
 class ServiceRoutes {
@@ -52,6 +57,10 @@ class ServiceEntry final : public ListWatch {
                                           const std::set<std::string>& taken);
   /// Whether the pod is a ready endpoint.
   [[nodiscard]] bool has(const std::string& pod) const;
+  [[nodiscard]] const std::map<WorkloadName, std::string>& services() const { return services_; }
+  /// To which the Service sends new connections. Like kube-proxy, it falls back on pods that still serve
+  /// while they terminate.
+  [[nodiscard]] std::set<ServiceRoutes::End> ends_of(const std::string& service) const;
   /// By machine. Reading the machines themselves would need a permission for the whole cluster.
   [[nodiscard]] const std::map<std::string, std::string>& zones() const { return zones_; }
 
@@ -63,6 +72,7 @@ class ServiceEntry final : public ListWatch {
   const PodWatch& pods_;
   std::map<WorkloadName, std::string> services_;
   std::map<std::string, std::set<ServiceRoutes::End>> slices_;
+  std::map<std::string, std::set<ServiceRoutes::End>> terminating_;  ///< and still serving, by slice too
   std::map<std::string, std::string> zones_;
   ServiceRoutes routes_;
 };

@@ -1,16 +1,19 @@
 #include "controller/env/k8s/copy/application_copy.h"
 
 #include "controller/env/container/run_owner.h"
+#include "controller/env/k8s/api/pod_exec.h"
 #include "controller/env/k8s/api/pod_spec.h"
 #include "controller/env/k8s/cluster/pod_cluster.h"
 #include "controller/env/k8s/copy/copy_gate.h"
 #include "controller/env/k8s/copy/copy_namespace.h"
 #include "controller/env/k8s/copy/copy_objects.h"
 #include "controller/env/k8s/copy/installer.h"
+#include "controller/env/k8s/objects/image.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/namespaces.h"
 #include "controller/env/replica_end.h"
 #include "controller/plan/listed_faults.h"
+#include "node/supervisor/assertion.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
@@ -20,6 +23,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
 
 namespace ordeal::env::k8s {
 namespace {
@@ -29,9 +33,20 @@ constexpr const char* kExecScript =
     R"(command -v kubectl > /dev/null || { echo kubectl is not installed >&2; exit 1; }; )"
     R"(read -r pod < "$0" && shift && exec kubectl exec "$pod" "$@")";
 
-/// Renders the release that an upgrade installs. `cluster`: as in Rendering.
+/// Renders the release that an upgrade installs. `index`: among the upgrades of the plan.
+/// `is_installed`: the first release is there, so the chart must be able to look it up.
 using RenderNext =
-    std::function<Result<Application>(const NextRelease&, std::optional<std::vector<std::string>> cluster)>;
+    std::function<Result<Application>(const NextRelease&, std::size_t index, bool is_installed)>;
+
+/// Whether no other fault is active during a planned change.
+bool plays_one_fault_at_a_time(const Plan& plan) {
+  if (!plan.standing_faults.empty()) return false;
+  if (plan.random_faults) return plan.random_faults->in_rounds;
+  return std::ranges::all_of(plan.fault_events, [&](const FaultEvent& event) {
+    return event.round != 0 && (!fault_traits(event.request.fault).is_change() ||
+                                std::ranges::count(plan.fault_events, event.round, &FaultEvent::round) == 1);
+  });
+}
 
 class ApplicationCopy final : public SupervisedPods {
  public:
@@ -65,7 +80,7 @@ class ApplicationCopy final : public SupervisedPods {
     if (done.ok()) done = install(objects);
     if (done.ok()) done = await_application();
     if (done.ok()) done = prepare_upgrades(objects);
-    if (done.ok()) done = follow_services();
+    if (done.ok()) done = follow_services(settings_);
     return done.ok() ? meet_agents() : done;
   }
 
@@ -92,6 +107,12 @@ class ApplicationCopy final : public SupervisedPods {
   /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
+    if (api_.access().in_pod) {
+      std::vector<std::string> own = this_ordeal();
+      own.insert(own.end(),
+                 {kPodExecCommand, pod_file(node), api_.access().name_space, member.container, "exec", "--"});
+      return own;
+    }
     std::vector<std::string> words = {"sh",
                                       "-c",
                                       kExecScript,
@@ -99,15 +120,29 @@ class ApplicationCopy final : public SupervisedPods {
                                       "exec",  // A caller may add flags after this word.
                                       "--namespace=" + api_.access().name_space,
                                       "--container=" + member.container};
-    std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
+    std::ranges::copy(cluster_flags(api_.access(), settings_, "--context="), std::back_inserter(words));
     words.emplace_back("--");
     return words;
   }
 
+  [[nodiscard]] std::optional<json::value> without_supervisor(const WorkloadName& workload,
+                                                              const json::value& object) const override {
+    const json::value& pod = part_at(object, "/spec/template");
+    const auto component = std::ranges::find(application_.components, workload.name, &Component::name);
+    if (!may_remove_supervisors_ || component == application_.components.end() ||
+        !text_at(default_container(pod), "/command/0").ends_with("/ordeal-supervisor"))
+      return std::nullopt;
+    return json::value(unsupervised_spec(pod, read_json(component->spec), settings_));
+  }
+
+  [[nodiscard]] bool is_changed_by(const NextRelease& next, const WorkloadName& workload) const override {
+    return installer_.changes(upgrades_[index_of(next)].objects, workload);
+  }
+
   Async<Status> upgrade(ApiWaiter& api, NextRelease next, UpgradeSteps& steps) override {
-    const auto prepared = std::ranges::find(upgrades_, next, &Upgrade::next);
-    ORDEAL_CHECK(prepared != upgrades_.end());
-    return installer_.apply(api, prepared->objects, "upgrade", steps);
+    Upgrade& prepared = upgrades_[index_of(next)];
+    prepared.is_spent = true;
+    return installer_.apply(api, prepared.objects, "upgrade", steps);
   }
 
   std::vector<std::string> stop() override {
@@ -130,7 +165,17 @@ class ApplicationCopy final : public SupervisedPods {
   struct Upgrade {
     NextRelease next;
     std::vector<json::value> objects = {};
+    bool is_spent = false;
   };
+
+  /// A plan may upgrade to the same values twice, and each time has its own revision.
+  [[nodiscard]] std::size_t index_of(const NextRelease& next) const {
+    auto found = std::ranges::find_if(
+        upgrades_, [&](const Upgrade& each) { return each.next == next && !each.is_spent; });
+    if (found == upgrades_.end()) found = std::ranges::find(upgrades_, next, &Upgrade::next);
+    ORDEAL_CHECK(found != upgrades_.end());
+    return found - upgrades_.begin();
+  }
 
   [[nodiscard]] bool is_lent() const { return !application_.lent_namespace.empty(); }
   Status give_up_namespace(Api& api) const {
@@ -139,15 +184,6 @@ class ApplicationCopy final : public SupervisedPods {
 
   [[nodiscard]] std::string pod_file(NodeId node) const {
     return std::filesystem::absolute(options_.log_directory) / (".pod-" + node_name(node));
-  }
-
-  /// For kubectl and Helm, which call the context differently.
-  [[nodiscard]] std::vector<std::string> cluster_flags(const std::string& context_flag) const {
-    std::vector<std::string> flags;
-    if (!api_.access().context.empty()) flags.push_back(context_flag + api_.access().context);
-    if (!settings_.kubeconfig.empty())
-      flags.push_back("--kubeconfig=" + std::filesystem::absolute(settings_.kubeconfig).string());
-    return flags;
   }
 
   template <class Fits>
@@ -167,7 +203,7 @@ class ApplicationCopy final : public SupervisedPods {
     for (const ListedFault& listed :
          options_.plan == nullptr ? std::vector<ListedFault>() : listed_faults(*options_.plan)) {
       if (listed.request.next == NextRelease()) continue;
-      Result<Application> next = render_next_(listed.request.next, std::nullopt);
+      Result<Application> next = render_next_(listed.request.next, upgrades_.size(), /*is_installed=*/false);
       if (!next.ok()) return next.error();
       releases.push_back(*std::move(next));
       upgrades_.push_back({listed.request.next});
@@ -177,12 +213,12 @@ class ApplicationCopy final : public SupervisedPods {
 
   /// Renders them again, now that a chart can look up the passwords that it has generated.
   Status prepare_upgrades(const CopyObjects& objects) {
-    for (Upgrade& upgrade : upgrades_) {
-      const Result<Application> next = render_next_(upgrade.next, cluster_flags("--kube-context="));
+    for (std::size_t i = 0; i < upgrades_.size(); ++i) {
+      const Result<Application> next = render_next_(upgrades_[i].next, i, /*is_installed=*/true);
       if (!next.ok()) return next.error();
       Result<std::vector<json::value>> made = objects.objects_of(*next);
       if (!made.ok()) return made.error();
-      upgrade.objects = *std::move(made);
+      upgrades_[i].objects = *std::move(made);
     }
     return {};
   }
@@ -214,8 +250,9 @@ class ApplicationCopy final : public SupervisedPods {
   }
 
   Async<Status> put_all(std::vector<json::value> objects) {
+    UpgradeSteps steps;
     for (const json::value& object : objects) {
-      const Result<std::string> made = co_await installer_.put(waiter_, object);
+      const Result<std::string> made = co_await installer_.put(waiter_, object, steps);
       if (!made.ok()) co_return made.error();
     }
     co_return Status();
@@ -250,6 +287,7 @@ class ApplicationCopy final : public SupervisedPods {
     std::map<std::string, NodeId> nodes;
     for (const Member& member : members_) {
       nodes[member.pod] = member.node;
+      keep_assertions(member);
       // Ignored: a command that needs the file says that it is missing.
       if (std::exchange(filed_[member.node], member.pod) != member.pod)
         static_cast<void>(os::replace_file(pod_file(member.node), member.pod + "\n", os::Durable::kNo).ok());
@@ -258,11 +296,30 @@ class ApplicationCopy final : public SupervisedPods {
     gate_.tend(watch_->pods(), nodes, {services.begin(), services.end()}, token_);
   }
 
+  /// Those of a program without a supervisor go to its log too.
+  void keep_assertions(const Member& member) {
+    const auto pod = watch_->pods().find(member.pod);
+    if (pod == watch_->pods().end() || !pod->second.containers.contains(kAssertionRelay)) return;
+    for (const std::string& line :
+         relays_.try_emplace(member.node, api_).first->second.take(pod->second, kAssertionRelay)) {
+      if (supervisor::is_assertion_record(line))
+        std::ofstream(log_of(member, "node"), std::ios::app) << line << '\n';
+    }
+  }
+
   /// An error: waiting is in vain.
   Status check_start() {
     if (const std::vector<Death> ended = deaths(); !ended.empty())
       return invalid_argument(
           fmt::format("{} failed to start: {}", options_.name_of(ended.front().node), ended.front().reason));
+    for (const Member& member : members_) {
+      // Once may be a script that calls something too early.
+      if (member.failed_starts > 1)
+        return invalid_argument(
+            fmt::format("{} cannot start, because a command is missing or cannot be run. Check its image and "
+                        "its `command`; {}",
+                        options_.name_of(member.node), log_end(member, "node")));
+    }
     return obstacles_.look(*watch_);
   }
 
@@ -339,7 +396,9 @@ class ApplicationCopy final : public SupervisedPods {
   const Settings settings_;
   Application application_;
   const RenderNext render_next_;
+  const bool may_remove_supervisors_ = options_.plan != nullptr && plays_one_fault_at_a_time(*options_.plan);
   std::vector<Upgrade> upgrades_;
+  std::map<NodeId, LogStream> relays_;
   ApiWaiter waiter_{api_};
   Installer installer_{patience()};
   CopyGate gate_;
@@ -364,11 +423,11 @@ Result<std::unique_ptr<Cluster>> start_application_copy(const Settings& settings
   Result<Application> application = is_lent ? *given : application_in(first, *given, settings, own);
   if (!application.ok()) return application.error();
   application->notes.push_back("the copy is in the namespace " + copy.name_space);
-  const auto render_next = [first, given, settings, access](const NextRelease& next,
-                                                            std::optional<std::vector<std::string>> flags) {
+  const auto render_next = [first, given, settings, access](const NextRelease& next, std::size_t index,
+                                                            bool is_installed) -> Result<Application> {
+    if (!given->render) return given->upgrades.at(index);
     Api api(access);
-    return application_in({first.name_space, first.version, first.apis, next, std::move(flags)}, *given,
-                          settings, api);
+    return upgrade_in(first, next, index, is_installed, *given, settings, api);
   };
   auto cluster = std::make_unique<ApplicationCopy>(settings, std::move(options), std::move(copy),
                                                    *std::move(application), render_next);

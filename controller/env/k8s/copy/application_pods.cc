@@ -4,6 +4,7 @@
 #include "controller/env/k8s/api/pod_spec.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/k8s/objects/pod_settings.h"
+#include "node/supervisor/assertion.h"
 
 #include <fmt/format.h>
 
@@ -72,8 +73,27 @@ void supervise_container(json::object& container, const NodeSite& site, const En
     hook.insert(hook.begin(), {command.front(), "--pre-stop", site.pid_file});
     container["lifecycle"].at("preStop").at("exec").at("command") = json::value_from(hook);
   }
-  mount(container, "ordeal-shared", kSharedFolder);
-  mount(container, "ordeal-programs", kCopiedPrograms);
+}
+
+/// The relay is a supervisor of nothing. It follows the files in a folder beside its pid file.
+void add_assertion_relay(json::object& spec, const std::string& main, const Settings& settings) {
+  const std::string pid_file = fmt::format("{}/relay.json", kSharedFolder);
+  json::object relay =
+      ordered_container(kAssertionRelay, settings, kAssertionRelay, {"DAC_OVERRIDE", "FOWNER"});
+  json::array& command = relay["command"].as_array();
+  command.insert(command.begin(), {"ordeal-supervisor", "--container", pid_file.c_str(), "--"});
+  relay["restartPolicy"] = "Always";
+  json::object holder = {{"metadata", json::object()}, {"spec", json::object()}};
+  list_in(holder["spec"].as_object(), "containers").push_back(std::move(relay));
+  apply_pod_settings(settings.pods, holder);
+  json::array& first = list_in(spec, "initContainers");
+  first.insert(first.begin() + 1, part_at(holder, "/spec/containers/0"));
+  for (json::value& container : list_in(spec, "containers")) {
+    if (text_at(container, "/name") != main) continue;
+    list_in(container.as_object(), "env")
+        .push_back(json::object{{"name", supervisor::kAssertionVariable},
+                                {"value", pid_file + ".assertions/program.jsonl"}});
+  }
 }
 
 }  // namespace
@@ -155,6 +175,7 @@ json::object copy_template(const json::value& workload, const Settings& settings
                            const Entrypoint* entrypoint, const ClusterOptions* options) {
   json::object pod = os::object_at(workload, "/spec/template");
   const std::string main = text_at(default_container(pod), "/name");
+  const bool is_job = text_at(workload, "/kind") == "Job";
   json::object& spec = pod["spec"].as_object();
   for (const char* list : {"initContainers", "containers"}) {
     for (json::value& each : list_in(spec, list)) {
@@ -162,8 +183,11 @@ json::object copy_template(const json::value& workload, const Settings& settings
       for (json::value& port : list_in(each.as_object(), "ports")) {
         if (port.is_object()) port.as_object().erase("hostPort");
       }
-      if (entrypoint != nullptr && text_at(each, "/name") == main)
+      if (is_job || text_at(each, "/name") != main) continue;
+      if (entrypoint != nullptr)
         supervise_container(each.as_object(), site_in_workload(workload), *entrypoint, options);
+      mount(each.as_object(), "ordeal-shared", kSharedFolder);
+      mount(each.as_object(), "ordeal-programs", kCopiedPrograms);
     }
   }
   json::object agent = ordered_container(kCopyAgent, settings, orders_of_workload(workload),
@@ -180,10 +204,28 @@ json::object copy_template(const json::value& workload, const Settings& settings
   add_empty_volume(spec, "ordeal-programs", "");
   list_in(spec, "volumes")
       .push_back(json::object{{"name", kCopyBundle}, {"secret", json::object{{"secretName", kCopyBundle}}}});
-  spec["shareProcessNamespace"] = true;
+  if (entrypoint != nullptr) spec["shareProcessNamespace"] = true;
+  if (entrypoint == nullptr && !is_job) add_assertion_relay(spec, main, settings);
   if (!pod["metadata"].is_object()) pod["metadata"].emplace_object();
   apply_pod_settings(settings.pods, pod);
   return pod;
+}
+
+json::object unsupervised_spec(const json::value& pod, const json::value& original,
+                               const Settings& settings) {
+  const std::string main = text_at(default_container(pod), "/name");
+  json::object spec = os::object_at(pod, "/spec");
+  for (json::value& each : list_in(spec, "containers")) {
+    if (text_at(each, "/name") != main) continue;
+    json::array& command = list_in(each.as_object(), "command");
+    command.erase(command.begin(), std::find(command.begin(), command.end(), json::value("--")) + 1);
+    if (words_in(each, "/lifecycle/preStop/exec/command").empty()) continue;
+    json::array& hook = each.at("lifecycle").at("preStop").at("exec").at("command").as_array();
+    hook.erase(hook.begin(), hook.begin() + 3);
+  }
+  spec["shareProcessNamespace"] = flag_at(original, "/spec/template/spec/shareProcessNamespace");
+  add_assertion_relay(spec, main, settings);
+  return spec;
 }
 
 }  // namespace ordeal::env::k8s

@@ -4,7 +4,8 @@
 //
 //   1. An agent as its first sidecar, which confines the pod to the copy.
 //   2. An init container that waits for that, and then copies the supervisor into a volume.
-//   3. The supervisor in front of its default container's own command.
+//   3. The supervisor in front of its default container's own command. A pod whose program is to be process 1
+//      has a second sidecar instead, which repeats the program's assertions.
 
 #include "controller/env/application.h"
 #include "controller/env/k8s/api/json.h"
@@ -18,6 +19,7 @@ namespace ordeal::env::k8s {
 
 inline constexpr const char* kCopyAgent = "ordeal-agent";
 inline constexpr const char* kCopyInstaller = "ordeal-install";
+inline constexpr const char* kAssertionRelay = "ordeal-assertions";
 inline constexpr const char* kEntrypointReader = "ordeal-reader";
 /// The name of the Secret with the agents' orders.
 inline constexpr const char* kCopyBundle = "ordeal-bundle";
@@ -41,8 +43,12 @@ struct Entrypoint {
 /// The key of its agents' orders in the bundle. Workloads whose agents do the same share it.
 [[nodiscard]] std::string orders_of_workload(const json::value& workload);
 
-/// The workload's pod template for the copy. `entrypoint`: null for a job, which needs no supervisor.
+/// The workload's pod template for the copy. `entrypoint`: null if its program needs no supervisor.
 [[nodiscard]] json::object copy_template(const json::value& workload, const Settings& settings,
                                          const Entrypoint* entrypoint, const ClusterOptions* options);
+/// The spec of a supervised pod template, with the program as process 1 again. `original`: the workload as
+/// its release has it.
+[[nodiscard]] json::object unsupervised_spec(const json::value& pod, const json::value& original,
+                                             const Settings& settings);
 
 }  // namespace ordeal::env::k8s

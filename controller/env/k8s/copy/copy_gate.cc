@@ -70,7 +70,8 @@ Status CopyGate::check_named(const Pod& pod, NodeId node) const {
   const auto agent = agents_.find(pod.container(kCopyAgent).id);
   if (agent != agents_.end() && agent->second.node == node && agent->second.is_released) return {};
   return not_yet(fmt::format(
-      "the agent in {} does not answer at {}{}. Run Ordeal where it can reach the pods", pod.name, pod.ipv4,
+      "the agent in {} does not answer at {}{}. If this machine cannot reach the pods, use --controller job",
+      pod.name, pod.ipv4,
       agent == agents_.end() || agent->second.failure.empty() ? "" : " (" + agent->second.failure + ")"));
 }
 

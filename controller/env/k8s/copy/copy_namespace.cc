@@ -12,6 +12,7 @@
 
 #include <poll.h>
 
+#include <filesystem>
 #include <set>
 
 namespace ordeal::env::k8s {
@@ -154,6 +155,27 @@ Result<Application> application_in(const Rendering& rendering, const Application
   }
   copy->shared = json::serialize(objects);
   return copy;
+}
+
+Result<Application> upgrade_in(Rendering first, const NextRelease& next, std::size_t index, bool is_installed,
+                               const Application& application, const Settings& settings, Api& own) {
+  first.next = next;
+  first.revision = static_cast<std::uint32_t>(index + 2);
+  first.cluster = cluster_flags(own.access(), settings, "--kube-context=");
+  Result<Application> rendered = application_in(first, application, settings, own);
+  if (rendered.ok() || is_installed) return rendered;
+  // Many charts refuse an upgrade if they cannot look up the passwords that they generated.
+  first.cluster.reset();
+  return application_in(first, application, settings, own);
+}
+
+std::vector<std::string> cluster_flags(const Access& access, const Settings& settings,
+                                       const std::string& context_flag) {
+  std::vector<std::string> flags;
+  if (!access.context.empty()) flags.push_back(context_flag + access.context);
+  if (!settings.kubeconfig.empty())
+    flags.push_back("--kubeconfig=" + std::filesystem::absolute(settings.kubeconfig).string());
+  return flags;
 }
 
 Status lend_namespace(Api& own, const std::string& job, const std::string& name_space) {

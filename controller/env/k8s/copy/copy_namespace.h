@@ -29,6 +29,15 @@ namespace ordeal::env::k8s {
 [[nodiscard]] Result<Application> application_in(const Rendering& rendering, const Application& application,
                                                  const Settings& settings, Api& own);
 
+/// The same for the release that an upgrade installs. `index`: among the upgrades of the plan.
+/// `is_installed`: the first release is there, so the chart must be able to look it up.
+[[nodiscard]] Result<Application> upgrade_in(Rendering first, const NextRelease& next, std::size_t index,
+                                             bool is_installed, const Application& application,
+                                             const Settings& settings, Api& own);
+/// The flags that lead kubectl and Helm to the cluster. They call the context differently.
+[[nodiscard]] std::vector<std::string> cluster_flags(const Access& access, const Settings& settings,
+                                                     const std::string& context_flag);
+
 /// Makes a namespace, and lets the Job's account administer it. The Job is in the namespace of `own`.
 [[nodiscard]] Status lend_namespace(Api& own, const std::string& job, const std::string& name_space);
 /// Makes this process the controller of those that the Job was lent, or removes them.

@@ -2,7 +2,10 @@
 
 #include "controller/env/addresses.h"
 #include "controller/env/k8s/api/pod_spec.h"
+#include "controller/env/k8s/copy/installer.h"
 #include "controller/env/k8s/objects/manifests.h"
+#include "controller/plan/listed_faults.h"
+#include "nemesis/faults/traits.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -26,9 +29,28 @@ std::string program_of(const json::value& workload) {
 
 }  // namespace
 
+bool keeps_process_one(const ClusterOptions& options) {
+  const Plan* plan = options.plan;
+  // After a random round that has failed, the examiner kills and starts all nodes.
+  if (plan == nullptr || !has_changes(*plan) || options.lists_file_calls ||
+      (plan->random_faults && plan->random_faults->in_rounds))
+    return false;
+  std::vector<std::string> kinds = plan->random_faults.value_or(RandomFaults()).kinds;
+  for (const ListedFault& listed : listed_faults(*plan)) kinds.push_back(listed.request.fault);
+  return std::ranges::all_of(kinds, [&](const std::string& name) {
+    const FaultKind kind = fault_traits(name).kind;
+    return std::ranges::count(plan->system.own_faults, name) == 0 &&
+           (fault_traits(name).is_only_for_pods() || kind == FaultKind::kPartition ||
+            kind == FaultKind::kPackets || kind == FaultKind::kRequest || kind == FaultKind::kDns);
+  });
+}
+
 CopyObjects::CopyObjects(const Settings& settings, const ClusterOptions& options,
                          const std::vector<Application>& releases)
-    : settings_(settings), options_(options), allowed_(releases.front().allowed) {
+    : settings_(settings),
+      options_(options),
+      supervises_(!keeps_process_one(options)),
+      allowed_(releases.front().allowed) {
   // The first release comes last, so that its objects replace those of the same name.
   for (auto release = releases.rbegin(); release != releases.rend(); ++release) {
     for (const Component& component : release->components) workloads_.push_back(read_json(component.spec));
@@ -54,7 +76,7 @@ Status CopyObjects::read_entrypoints(Api& api, PodWatch& watch, ObstacleWatch& o
   std::map<std::string, const json::value*> unread;
   std::set<std::string> programs;
   for (const json::value& workload : workloads_) {
-    if (is_job(workload) || !programs.insert(program_of(workload)).second) continue;
+    if (!supervises_ || is_job(workload) || !programs.insert(program_of(workload)).second) continue;
     const std::string name = fmt::format("ordeal-reader-{}", unread.size() + 1);
     const std::string pod = json::serialize(reader_pod(name, part_at(workload, "/spec/template"), settings_));
     if (const auto made = api.ask({"POST", api.path("pods"), pod}); !made.ok())
@@ -99,7 +121,7 @@ Result<json::value> CopyObjects::bundle(
     NodeSite site = site_in_workload(workload);
     // A name that no node has. The gate tells the agent the right one.
     site.self = plan_endpoints(options_.nodes + 1, false).back();
-    if (is_job(workload)) site.pid_file.clear();
+    if (!supervises_ || is_job(workload)) site.pid_file.clear();
     Orders agent{agent_command(site, options_.preloads && !is_job(workload)), {}, {site.data}};
     std::ranges::copy(confinement_flags(allowed_), std::back_inserter(agent.command));
     agent.command.insert(agent.command.end(), {"--unnamed", "--ready-file", ready});
@@ -107,6 +129,7 @@ Result<json::value> CopyObjects::bundle(
   }
   bundle.add_orders(kCopyInstaller,
                     {.command = {"ordeal", "image", "--copy-to", kCopiedPrograms}, .wait_for = ready});
+  bundle.add_orders(kAssertionRelay, {.command = {"ordeal"}, .wait_for = ready + "/never"});
   const auto data = bundle.data();
   if (!data.ok()) return data.error();
   return json::value(json::object{
@@ -119,14 +142,18 @@ Result<std::vector<json::value>> CopyObjects::objects_of(const Application& rele
   for (const Component& component : release.components) {
     json::value& workload = objects.emplace_back(read_json(component.spec));
     const auto entrypoint = entrypoints_.find(program_of(workload));
-    if (!component.is_job && entrypoint == entrypoints_.end())
+    const bool is_supervised = supervises_ && !component.is_job;
+    if (is_supervised && entrypoint == entrypoints_.end())
       return invalid_argument(fmt::format(
           "the command of {} is another each time that the chart is rendered. Set it in the values",
           component.name));
     json::object pod =
-        copy_template(workload, settings_, component.is_job ? nullptr : &entrypoint->second, &options_);
+        copy_template(workload, settings_, is_supervised ? &entrypoint->second : nullptr, &options_);
     workload.at("spec").as_object()["template"] = std::move(pod);
-    workload.at("spec").as_object().erase("ttlSecondsAfterFinished");
+    // Ordeal has to see how the Job ends. An upgrade then treats it as one that has gone.
+    if (workload.at("spec").as_object().erase("ttlSecondsAfterFinished") == 0) continue;
+    json::value& notes = workload.at("metadata").as_object()["annotations"];
+    (notes.is_object() ? notes.as_object() : notes.emplace_object())[kExpiresNote] = "true";
   }
   return objects;
 }

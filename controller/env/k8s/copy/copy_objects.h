@@ -12,6 +12,9 @@
 
 namespace ordeal::env::k8s {
 
+/// Whether the plan has planned changes, and no fault that needs Ordeal's supervisor. Then no pod gets one.
+[[nodiscard]] bool keeps_process_one(const ClusterOptions& options);
+
 class CopyObjects {
  public:
   /// The references must outlive this. `releases`: the first, and each that an upgrade installs.
@@ -20,7 +23,7 @@ class CopyObjects {
 
   /// What the pods that read the entrypoints need: the pull secrets and the default account.
   [[nodiscard]] std::vector<json::value> prerequisites() const;
-  /// Starts such a pod for each program, and waits for all.
+  /// Starts such a pod for each program that is to be supervised, and waits for all.
   [[nodiscard]] Status read_entrypoints(Api& api, PodWatch& watch, ObstacleWatch& obstacles, Duration limit);
   /// `agent_command`: the command line of an agent at a site, with or without the shim.
   [[nodiscard]] Result<json::value> bundle(
@@ -32,6 +35,7 @@ class CopyObjects {
  private:
   const Settings& settings_;
   const ClusterOptions& options_;
+  const bool supervises_;
   std::vector<json::value> workloads_;  ///< of all releases
   std::vector<json::value> shared_;     ///< their other objects
   std::vector<std::string> allowed_;

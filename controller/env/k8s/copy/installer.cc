@@ -33,6 +33,11 @@ std::string hook_setting(const json::value& object, std::string_view name) {
   return text_at(object, fmt::format("/metadata/annotations/helm.sh~1hook-{}", name));
 }
 
+bool differs_in_pods(const json::value& old, const json::value& object) {
+  const auto differs = [&](const char* part) { return part_at(old, part) != part_at(object, part); };
+  return differs("/spec/template") || differs("/spec/replicas");
+}
+
 bool has_failed_container(const json::value& pods) {
   return std::ranges::any_of(list_at(pods, "/items"), [](const json::value& object) {
     return std::ranges::any_of(parse_pod(json::serialize(object)).containers, [](const auto& container) {
@@ -76,9 +81,22 @@ Async<Status> Installer::apply(ApiWaiter& api, std::vector<json::value> objects,
   Status done = co_await run_hooks(api, before, steps);
   if (!done.ok()) co_return done;
   steps.applied = os::monotonic_now();
+  jobs_.clear();
   done = co_await put_ordinary(api, objects_at(objects, ""), steps);
   if (done.ok()) done = co_await run_hooks(api, objects_at(objects, "post-" + verb), steps);
+  for (const std::string& job : jobs_) {
+    if (done.ok() && verb == "upgrade") done = co_await await_job(api, job, steps);
+    steps.ran_jobs = true;
+  }
   co_return done;
+}
+
+bool Installer::changes(const std::vector<json::value>& objects, const WorkloadName& workload) const {
+  const auto old = installed_.find(resource_of(workload));
+  return old != installed_.end() && std::ranges::any_of(objects, [&](const json::value& object) {
+           return resource_named(object, text_at(object, "/metadata/name")) == old->first &&
+                  differs_in_pods(old->second, object);
+         });
 }
 
 Async<Status> Installer::put_ordinary(ApiWaiter& api, std::vector<json::value> objects, UpgradeSteps& steps) {
@@ -87,17 +105,24 @@ Async<Status> Installer::put_ordinary(ApiWaiter& api, std::vector<json::value> o
     const WorkloadName called{text_at(object, "/kind"), text_at(object, "/metadata/name")};
     const std::string resource = resource_named(object, called.name);
     const auto found = before.extract(resource);
-    const json::value old = found ? found.mapped() : json::value();
+    json::value old = found ? found.mapped() : json::value();
+    if (!old.is_null() && !text_at(old, fmt::format("/metadata/annotations/{}", kExpiresNote)).empty()) {
+      const Status gone = co_await remove(api, resource);
+      if (!gone.ok()) co_return gone;
+      old = nullptr;
+    }
     if (!called.name.empty()) installed_[resource] = object;
     if (old == object) continue;
-    const auto differs = [&](const char* part) { return part_at(old, part) != part_at(object, part); };
-    const bool rolls = differs("/spec/template") || differs("/spec/replicas");
+    const bool rolls = differs_in_pods(old, object);
     if (rolls && !resource_of(called).empty()) steps.workloads.insert(called);
     // To replace it would remove the mark of an earlier rollout, and so restart its pods.
     if (!rolls && !resource_of(called).empty() && part_at(old, "/spec") == part_at(object, "/spec")) continue;
-    const Result<std::string> name = co_await put(api, object);
+    const Result<std::string> name = co_await put(api, object, steps);
     if (!name.ok()) co_return name.error();
-    if (called.kind == "Job") jobs_.push_back(*name);
+    if (called.kind == "Job" && old.is_null()) jobs_.push_back(*name);
+    if (called.kind == "Service" && !old.is_null() &&
+        part_at(old, "/spec/selector") != part_at(object, "/spec/selector"))
+      steps.reselected.push_back(called.name);
   }
   for (const auto& entry : before) {
     if (text_at(entry.second, "/metadata/annotations/helm.sh~1resource-policy") == "keep") continue;
@@ -109,7 +134,7 @@ Async<Status> Installer::put_ordinary(ApiWaiter& api, std::vector<json::value> o
   co_return Status();
 }
 
-Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object) {
+Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object, UpgradeSteps& steps) {
   json::object& metadata = object.at("metadata").as_object();
   for (const char* key : {"namespace", "ownerReferences", "resourceVersion", "uid", "finalizers"})
     metadata.erase(key);
@@ -121,7 +146,7 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object) {
   Result<std::string> made = co_await api.ask("POST", collection_of(object), body);
   if (!made.ok() && made.error().code == ErrorCode::kUnavailable) {
     // The cluster fills in parts of these, which a replacement would have to repeat.
-    const bool merges = kind == "PersistentVolumeClaim" || kind == "ServiceAccount";
+    const bool merges = kind == "PersistentVolumeClaim" || kind == "ServiceAccount" || kind == "Job";
     if (kind == "PodDisruptionBudget") {
       json::object change = {{"op", "replace"}, {"path", "/spec"}};
       change["value"] = part_at(object, "/spec");
@@ -131,9 +156,11 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object) {
       made = co_await api.ask(method, resource_named(object, name), body);
     }
   }
-  if (!made.ok())
-    co_return invalid_argument(fmt::format("cannot create the {} {}: {}", kind, terminal_text(name),
+  if (!made.ok()) {
+    steps.was_rejected = made.error().code == ErrorCode::kInvalidArgument;
+    co_return invalid_argument(fmt::format("cannot apply the {} {}: {}", kind, terminal_text(name),
                                            with_advice(made.error().message)));
+  }
   const json::value answer = read_json(*made);
   if (kind == "Service") services_[name] = answer;
   co_return text_at(answer, "/metadata/name");
@@ -148,7 +175,7 @@ Async<Status> Installer::run_hooks(ApiWaiter& api, std::vector<json::value> hook
     if (!given.empty() && (policy.empty() || policy.find("before-hook-creation") != std::string::npos))
       done = co_await remove(api, resource_named(hook, given));
     if (!done.ok()) co_return done;
-    const Result<std::string> name = co_await put(api, hook);
+    const Result<std::string> name = co_await put(api, hook, steps);
     if (!name.ok()) co_return name.error();
     if (text_at(hook, "/kind") == "Job") done = co_await await_job(api, *name, steps);
     if (!done.ok()) co_return done;

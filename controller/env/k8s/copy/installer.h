@@ -15,16 +15,22 @@ namespace ordeal::env::k8s {
 /// Those that Helm runs at this event, such as "pre-install", in its order. Empty: the ordinary objects.
 [[nodiscard]] std::vector<json::value> objects_at(std::vector<json::value> objects, std::string_view event);
 
+/// The annotation of a Job that Kubernetes would remove when it has finished.
+inline constexpr const char* kExpiresNote = "ordeal.expires";
+
 class Installer {
  public:
   /// `hook_limit`: for each hook to finish.
   explicit Installer(Duration hook_limit) : hook_limit_(hook_limit) {}
 
-  /// `verb`: "install" or "upgrade". An upgrade removes the ordinary objects that it does not have.
+  /// `verb`: "install" or "upgrade". An upgrade removes the ordinary objects that it does not have, and waits
+  /// for the Jobs that it creates.
   Async<Status> apply(ApiWaiter& api, std::vector<json::value> objects, std::string verb,
                       UpgradeSteps& steps);
   /// Creates one object, or replaces one of its name. Gives its name.
-  Async<Result<std::string>> put(ApiWaiter& api, json::value object);
+  Async<Result<std::string>> put(ApiWaiter& api, json::value object, UpgradeSteps& steps);
+  /// Whether these objects give the workload other pods or replicas than it was installed with.
+  [[nodiscard]] bool changes(const std::vector<json::value>& objects, const WorkloadName& workload) const;
 
   /// As the API server has completed them, by name.
   [[nodiscard]] const std::map<std::string, json::value>& services() const { return services_; }

@@ -72,10 +72,14 @@ Result<RemoteRuns> hand_to_job(const Access& access, const Settings& settings, c
                                const std::vector<SecretSource>& sources, const HandOver& runs) {
   Api api(access);
   if (runs.dry_run && attach.empty()) {
-    if (Status admitted = try_nodes(api, settings, runs.plan.nodes); !admitted.ok()) return admitted.error();
+    const Status admitted =
+        runs.application != nullptr ? Status() : try_nodes(api, settings, runs.plan.nodes);
+    if (!admitted.ok()) return admitted.error();
     if (settings.controller == "auto") return RemoteRuns();  // to know takes a pod
   }
-  const Result<bool> needed = needs_job(settings, attach);
+  Result<bool> needed = needs_job(settings, attach);
+  // A copy needs no pod in this namespace, so the one that asks may be refused. It may still be in reach.
+  if (!needed.ok() && runs.application != nullptr && interrupts() == 0) needed = false;
   if (!needed.ok()) return needed.error();
   if (!*needed) {
     if (Status ready = prepare_here(api, settings, attach, sources, runs.dry_run); !ready.ok())
@@ -92,8 +96,9 @@ Result<RemoteRuns> hand_to_job(const Access& access, const Settings& settings, c
     runs.on_line("note: --metrics is ignored, because the Job exports its metrics on port 8080 of its pod");
   if (settings.client_image.empty() && runs.needs_client_image)
     return invalid_argument(
-        "--client-image is missing. Name an image in which the Job can run the system's client program, such "
-        "as python:3-slim");
+        "--client-image is missing. Name an image in which the Job can run the system's client program or "
+        "its "
+        "commands, such as python:3-slim or curlimages/curl");
   if (Status allowed = check_rights(api, rights_for_job(), "ordeal-job", rights_for_one_mailbox());
       !allowed.ok())
     return allowed.error();
@@ -105,8 +110,11 @@ Result<RemoteRuns> hand_to_job(const Access& access, const Settings& settings, c
   if (runs.dry_run) return RemoteRuns();
   Result<Orders> orders = job_orders(settings, attach, runs);
   if (!orders.ok()) return orders.error();
-  const JobOptions job{settings, attach, *std::move(orders),    runs.limit, nullptr,
-                       nullptr,  handed, has_changes(runs.plan)};
+  JobOptions job{settings, attach, *std::move(orders),     runs.limit,      nullptr,
+                 nullptr,  handed, has_changes(runs.plan), runs.application};
+  for (const ListedFault& listed : listed_faults(runs.plan)) {
+    if (listed.request.next != NextRelease()) job.upgrades.push_back(listed.request.next);
+  }
   return RemoteRuns([access, job, runs] { return run_as_job(access, job, runs); });
 }
 

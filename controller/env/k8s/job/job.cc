@@ -1,11 +1,13 @@
 #include "controller/env/k8s/job/job.h"
 
 #include "common/byte_text.h"
+#include "common/user_text.h"
 #include "controller/env/container/caretaker.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/api/log_stream.h"
 #include "controller/env/k8s/api/services.h"
 #include "controller/env/k8s/attach/target_pods.h"
+#include "controller/env/k8s/copy/copy_namespace.h"
 #include "controller/env/k8s/job/store_transfer.h"
 #include "controller/env/k8s/objects/image.h"
 #include "controller/env/k8s/objects/manifests.h"
@@ -35,7 +37,36 @@ constexpr const char* kStoreEnding = "-store";
 Status remove_job(Api& api, const std::string& name) {
   if (Status removed = api.remove("jobs/" + name); !removed.ok()) return removed;
   if (Status gone = PodWatch(api, run_selector(name)).wait_until_gone(seconds(120)); !gone.ok()) return gone;
-  return api.remove("secrets/" + name);
+  const Status removed = api.remove("secrets/" + name);
+  return removed.ok() ? remove_lent_namespaces(api, name) : removed;
+}
+
+/// A Job may not make a namespace, and has no Helm. So it gets both the namespace and the rendered releases.
+Status add_copy(Api& api, const std::string& name, JobOptions& options) {
+  constexpr const char* kApplicationFile = "/data/application.json";
+  if (Status lent = lend_namespace(api, name, name); !lent.ok()) return lent;
+  const Rendering rendering = rendering_for(name, api);
+  Result<Application> copy = application_in(rendering, *options.application, options.settings, api);
+  if (!copy.ok()) return copy.error();
+  // An upgrade may look up the passwords of the first release. Each run empties the namespace first.
+  const json::value shared = read_json(copy->shared);
+  for (const json::value& object : list_at(shared, "")) {
+    const std::string path =
+        fmt::format("/api/v1/namespaces/{}/{}s", name, ascii_lower(text_at(object, "/kind")));
+    // Ignored: the run reports an object that is refused.
+    if (!options.upgrades.empty() && (path.ends_with("/secrets") || path.ends_with("/configmaps")))
+      static_cast<void>(api.tell("POST", path, json::serialize(object)).ok());
+  }
+  for (const NextRelease& next : options.upgrades) {
+    Result<Application> release = upgrade_in(rendering, next, copy->upgrades.size(), /*is_installed=*/true,
+                                             *options.application, options.settings, api);
+    if (!release.ok()) return release.error();
+    copy->upgrades.push_back(*std::move(release));
+  }
+  copy->lent_namespace = name;
+  options.orders.files[kApplicationFile] = print_application(*copy);
+  options.orders.environment.push_back(fmt::format("{}={}", kApplicationVariable, kApplicationFile));
+  return {};
 }
 
 /// A Job may not create pods, so it cannot ask whether a quota admits a replacement. We ask in its place.
@@ -44,12 +75,26 @@ bool pods_would_return(Api& api, const std::string& attach) {
   return target.ok() && why_not_readmitted(api, *target).empty();
 }
 
+Result<Owner> create_job_owner(Api& api, const std::string& name, JobOptions& options) {
+  if (Status added = options.application == nullptr ? Status() : add_copy(api, name, options); !added.ok())
+    return added.error();
+  Bundle bundle;
+  bundle.add_orders(kControllerContainer, options.orders);
+  for (const SecretSource& source : options.secrets) {
+    if (source.secret.empty()) bundle.add(bundle_key_of(source), source.value);
+  }
+  // It names no controller: the Job lives without this process, and holds a store that no clean-up may take.
+  return create_owner(api, name, bundle, "");
+}
+
 Status create_job(Api& api, const Owner& owner, const JobOptions& options) {
   const bool attaches = !options.attach.empty();
   Rights wanted = options.changes ? rights_for_changes() : Rights();
   if (attaches && pods_would_return(api, options.attach)) wanted.push_back({"pods", {"delete"}});
   if (options.attach.starts_with("pods/")) wanted.push_back({"daemonsets", {"get"}});
-  const Result<Rights> rights = rights_of_controller(api, options.settings, options.attach, wanted);
+  const Result<Rights> rights = options.application != nullptr
+                                    ? Rights()
+                                    : rights_of_controller(api, options.settings, options.attach, wanted);
   if (!rights.ok()) return rights.error();
   const auto made = create_job_with_account(
       api, owner, *rights, job_manifest(owner, options.settings, options.limit, options.secrets));
@@ -195,14 +240,18 @@ Result<int> run_job(const Access& access, JobOptions options) {
   options.orders.command.insert(options.orders.command.begin(), program.begin(), program.end());
   const std::string name = docker::draw_run_name();
   Api api(access);
-  Bundle bundle;
-  bundle.add_orders(kControllerContainer, options.orders);
-  for (const SecretSource& source : options.secrets) {
-    if (source.secret.empty()) bundle.add(bundle_key_of(source), source.value);
+  const auto give_back = [&] {
+    Api own(access);
+    static_cast<void>(remove_lent_namespaces(own, name).ok());  // Ignored: `ordeal doctor --clean` finds it.
+  };
+  docker::Caretaker lender =
+      options.application == nullptr ? docker::Caretaker() : docker::Caretaker(give_back);
+  const Result<Owner> owner = create_job_owner(api, name, options);
+  if (!owner.ok()) {
+    give_back();
+    return owner.error();
   }
-  // It names no controller: the Job lives without this process, and holds a store that no clean-up may take.
-  const auto owner = create_owner(api, name, bundle, "");
-  if (!owner.ok()) return owner.error();
+  lender.dismiss();
   const docker::Caretaker caretaker([&] {
     Api own(access);
     static_cast<void>(finish_job(own, *owner, options, true).ok());  // Ignored: there is nobody left to tell.

@@ -3,6 +3,7 @@
 // and its store is fetched at the end (store_transfer.h).
 
 #include "common/time.h"
+#include "controller/env/application.h"
 #include "controller/env/k8s/job/folder_lines.h"
 #include "controller/env/k8s/objects/bundle.h"
 #include "controller/env/k8s/objects/manifests.h"
@@ -24,6 +25,9 @@ struct JobOptions {
   std::function<Status(const FolderReceiver& store)> on_store;
   std::vector<SecretSource> secrets = {};
   bool changes = false;  ///< the plan has planned changes
+  /// Not null: the runs start copies of it, in a namespace that the Job is lent.
+  const Application* application = nullptr;
+  std::vector<NextRelease> upgrades = {};  ///< of the plan
 };
 
 /// What a run needs, and those of `wanted` that we have. RBAC lets nobody grant more.

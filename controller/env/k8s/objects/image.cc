@@ -88,4 +88,10 @@ std::vector<std::string> copied_ordeal(const std::string& folder) {
   return {folder + "/ld.so", "--library-path", folder, folder + "/ordeal"};
 }
 
+std::vector<std::string> this_ordeal() {
+  std::error_code ignored;  // Ignored: starting it then fails.
+  const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", ignored);
+  return self.filename() == "ld.so" ? copied_ordeal(self.parent_path()) : std::vector{self.string()};
+}
+
 }  // namespace ordeal::env::k8s

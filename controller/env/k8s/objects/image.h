@@ -27,5 +27,7 @@ inline constexpr const char* kArchitecture = "amd64";
 [[nodiscard]] Status copy_programs(const std::string& folder);
 /// The command that runs this program from there.
 [[nodiscard]] std::vector<std::string> copied_ordeal(const std::string& folder);
+/// The command that runs this program once more, from wherever it is.
+[[nodiscard]] std::vector<std::string> this_ordeal();
 
 }  // namespace ordeal::env::k8s

@@ -92,6 +92,9 @@ std::optional<Obstacle> obstacle_of(const Pod& pod, const std::set<std::string>&
     if (container.failed_pull() && (pulled.ok() || proven.contains(name)))
       return Obstacle{
           fmt::format("machine {} could not pull an image, and tries again", printable(pod.machine))};
+    if (container.end_reason == "StartError" && !container.running &&
+        pod.containers.contains("ordeal-agent") && !name.starts_with("ordeal-"))
+      return Obstacle{printable(pod.hindrance(name)) + "\nCheck its image and its `command`.", true};
     if (!pulled.ok()) return Obstacle{printable(pulled.error().message), true};
     if (container.waiting.starts_with("CreateContainer"))
       return obstacle_from(fmt::format("container {} cannot start", name), container.waiting);

@@ -2,6 +2,7 @@
 
 #include "controller/env/k8s/api/workloads.h"
 #include "controller/env/k8s/cluster/service_entry.h"
+#include "controller/env/k8s/copy/application_pods.h"
 #include "controller/env/k8s/copy/installer.h"
 
 #include <fmt/format.h>
@@ -42,17 +43,49 @@ TEST(ServiceRoutes, APodThatIsNoNodeGetsItsShareAtOnce) {
   EXPECT_EQ(pods_asked(routes, {"a", "b"}, Duration()), "ac");
 }
 
-TEST(Workloads, OnlyARollingDeploymentWithSeveralReplicasMustLoseNothing) {
-  const auto is_lossless = [](const char* kind, int replicas, const char* strategy) {
-    return read_workload(json::parse(fmt::format(
-                             R"({{"kind":"{}","spec":{{"replicas":{},"strategy":{{"type":"{}"}}}}}})", kind,
-                             replicas, strategy)))
-        .is_lossless;
+TEST(Services, LeadToThePortOfTheEntryByItsNumberOrItsName) {
+  const json::value pod = json::parse(R"({"metadata": {"labels": {"app": "web"}},
+      "spec": {"containers": [{"ports": [{"name": "http", "containerPort": 8080}]}]}})");
+  const auto service = [](const char* address, const char* app, const char* target) {
+    return fmt::format(R"({{"metadata": {{"name": "web", "namespace": "shop"}}, "spec": {{"clusterIP": "{}",
+        "selector": {{"app": "{}"}}, "ports": [{{"protocol": "TCP", "port": 80, "targetPort": {}}}]}}}})",
+                       address, app, target);
   };
-  EXPECT_TRUE(is_lossless("Deployment", 2, "RollingUpdate"));
-  EXPECT_FALSE(is_lossless("Deployment", 1, "RollingUpdate"));
-  EXPECT_FALSE(is_lossless("Deployment", 2, "Recreate"));
-  EXPECT_FALSE(is_lossless("StatefulSet", 3, ""));
+  const auto find = [&](const std::string& items) {
+    return find_service_address(json::parse(R"({"items":[)" + items + "]}"), pod, 8080);
+  };
+  const std::string headless = service("None", "web", "8080");
+  EXPECT_EQ(find(headless), "web.shop.svc:8080");
+  EXPECT_EQ(find(headless + "," + service("10.0.0.1", "web", R"("http")")), "10.0.0.1:80");
+  EXPECT_EQ(find(service("10.0.0.2", "web", "9090") + "," + service("10.0.0.3", "db", "8080")), "");
+}
+
+TEST(Workloads, OnlyADeploymentRolls) {
+  const auto is_rolling = [](const char* kind, const char* strategy) {
+    return read_workload(json::parse(fmt::format(R"({{"kind":"{}","spec":{{"strategy":{{"type":"{}"}}}}}})",
+                                                 kind, strategy)))
+        .is_rolling;
+  };
+  EXPECT_TRUE(is_rolling("Deployment", "RollingUpdate"));
+  EXPECT_FALSE(is_rolling("Deployment", "Recreate"));
+  EXPECT_FALSE(is_rolling("StatefulSet", ""));
+}
+
+TEST(CopyPods, GetTheirOwnCommandAndHookBackForAChange) {
+  const json::value workload =
+      json::parse(R"({"kind": "Deployment", "spec": {"template": {"spec": {"containers": [
+      {"name": "web", "command": ["web", "--", "-v"], "lifecycle": {"preStop": {"exec": {"command": ["kill", "1"]}}}}]}}}})");
+  const Entrypoint entrypoint{{"web", "--", "-v"}, 15};
+  const json::value supervised = copy_template(workload, {}, &entrypoint, nullptr);
+  for (const json::value& spec : {json::value(unsupervised_spec(supervised, workload, {})),
+                                  copy_template(workload, {}, nullptr, nullptr).at("spec")}) {
+    for (const std::string part : {"/containers/0/command", "/containers/0/lifecycle"}) {
+      EXPECT_EQ(part_at(spec, part), part_at(workload, "/spec/template/spec" + part));
+      EXPECT_NE(part_at(spec, part), part_at(supervised, "/spec" + part));
+    }
+    EXPECT_FALSE(flag_at(spec, "/shareProcessNamespace"));
+    EXPECT_EQ(text_at(spec, "/initContainers/0/name"), kCopyAgent);
+  }
 }
 
 TEST(Workloads, AScalingIsUndoneUnlessSomebodyHasScaledSince) {
