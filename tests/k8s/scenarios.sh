@@ -17,7 +17,7 @@ eventually() {
 begin() {
   : > said
   ${from:+nsenter --net --target "$(pid_of "$from")"} \
-    "$ordeal" run --verbose --namespace "$namespace" --image "$image" --seed 1 "$@" >> said 2>&1 &
+    "$ordeal" run --verbose --namespace "$namespace" ${image:+--image "$image"} --seed 1 "$@" >> said 2>&1 &
   controller=$!
 }
 ends() {

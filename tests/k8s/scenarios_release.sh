@@ -35,6 +35,7 @@ chart_rolled() {
   ends 0 || says '^vacuous.* stalled'
   all_verified 1
   says '1 of 1 planned change ended'
+  grep -q '"sent_kept"' store/latest/history.jsonl
 }
 
 release_mistakes() {
@@ -124,12 +125,18 @@ release_attached() {
   changes "$rollout" "$evict" "$scale"
   verdict_is 0 "${own[@]}"
   says '3 of 3 planned changes ended, and the 3 that had to lose no request lost none'
+  grep -q '"sent_kept"' store/latest/history.jsonl
+  eventually nothing_left
+  changes "$evict"
+  image='' verdict_is 0 "${own[@]}"
+  says 'not checked: requests through the Service itself .* Add --image'
   has_replicas 2
   changes "$scale"
   begin "${own[@]}"
   awaits 'injected: scale'
   kill -KILL "$controller"
   eventually has_replicas 2
+  eventually nothing_left
   install_release --set preStop=0
   for event in "$rollout" "$evict" "$scale"; do
     changes "$event"
