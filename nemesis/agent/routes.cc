@@ -1,6 +1,7 @@
 #include "nemesis/agent/routes.h"
 
 #include "common/text_parts.h"
+#include "common/user_text.h"
 #include "nemesis/agent/confinement.h"
 #include "nemesis/agent/json.h"
 #include "nemesis/agent/mechanisms.h"
@@ -117,7 +118,9 @@ Routes::Routes(const Options& options, Service& service, const Mechanisms& mecha
       capabilities_(capabilities),
       others_(options.is_unnamed ? std::set<NodeId>() : others_than(options.node, options.peers)),
       on_worker_(std::move(on_worker)),
-      end_(std::move(end)) {}
+      end_(std::move(end)) {
+  if (options.confines) traffic_.start();
+}
 
 void Routes::handle(const HttpRequest& request, const HttpServer::Reply& reply) {
   dispatch(request, [this, reply](HttpResponse response) {
@@ -283,7 +286,7 @@ void Routes::file_calls(const HttpRequest& request, const HttpServer::Reply& rep
 }
 
 void Routes::connections(const HttpServer::Reply& reply) {
-  answer(reply, [members = probes_.peers(),
+  answer(reply, [this, members = probes_.peers(),
                  self = options_.peers.contains(self_) ? self_ : options_.peers.begin()->first] {
     const std::vector<SocketEntry> sockets = read_sockets();
     const PeerConnections found = count_peer_connections(sockets, members, self);
@@ -293,6 +296,15 @@ void Routes::connections(const HttpServer::Reply& reply) {
         {"callers", boost::json::array(partners.callers.begin(), partners.callers.end())},
         {"callees", boost::json::array(partners.callees.begin(), partners.callees.end())},
         {"addresses", interface_addresses(members.at(self))}};
+    if (options_.confines) {
+      const SeenTraffic seen = traffic_.seen();
+      boost::json::object& lookups = body["lookups"].emplace_object();
+      // A name may have any bytes, and JSON takes only UTF-8.
+      for (const auto& [name, addresses] : seen.lookups)
+        lookups[terminal_text(name)] = boost::json::array(addresses.begin(), addresses.end());
+      body["refused"] = boost::json::array(seen.refused.begin(), seen.refused.end());
+      body["http"] = boost::json::array(seen.http.begin(), seen.http.end());
+    }
     if (found.last_closed) body["last_closed_ms"] = found.last_closed->ms();
     return ok(boost::json::serialize(body));
   });

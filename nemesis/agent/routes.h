@@ -13,6 +13,7 @@
 #include "nemesis/agent/probe_port.h"
 #include "nemesis/agent/replica.h"
 #include "nemesis/agent/service.h"
+#include "nemesis/agent/traffic_watch.h"
 
 #include <functional>
 #include <set>
@@ -64,6 +65,7 @@ class Routes {
   const Capabilities& capabilities_;
   std::set<NodeId> others_;
   NodeId self_ = options_.node;  ///< of the I/O thread; PUT /copy changes it
+  TrafficWatch traffic_;
   OnWorker on_worker_;
   std::function<void()> end_;
 };

@@ -1,5 +1,5 @@
 ordeal_test(agent_test SOURCES api_test.cc chain_test.cc line_test.cc mechanisms_test.cc parts_test.cc reconciler_test.cc data_files_test.cc
-                    nft_filter_test.cc ssh_rules_test.cc write_watch_test.cc
+                    nft_filter_test.cc ssh_rules_test.cc traffic_watch_test.cc write_watch_test.cc
             DEPS ordeal::agent ordeal::test_support)
 
 # A stand-in for ordeal-node --supervised, so that the agent is tested without one. A sanitizer would add a thread to it.
