@@ -12,10 +12,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <climits>
 #include <map>
-#include <tuple>
 
 namespace ordeal::campaign {
 namespace {
@@ -104,15 +102,10 @@ Result<ApplicationSource> source_at(fs::path from) {
   return source;
 }
 
-/// The component that looks most like the application's front.
-const env::Component& guess_entry(const std::vector<env::Component>& components) {
-  static constexpr auto kWebPorts = std::to_array<std::uint16_t>({80, 3000, 4000, 5000, 8000, 8080});
-  return *std::ranges::max_element(components, {}, [](const env::Component& component) {
-    const bool speaks_http = !component.path.empty() || std::ranges::count(kWebPorts, component.port) > 0;
-    return std::tuple(!component.is_job, speaks_http && component.is_published, speaks_http,
-                      component.is_published, !component.is_depended_on, !component.path.empty(),
-                      component.port != 0);
-  });
+std::string yaml_list(const std::vector<std::string>& words) {
+  std::vector<std::string> quoted(words.size());
+  std::ranges::transform(words, quoted.begin(), [](const std::string& word) { return quoted_yaml(word); });
+  return fmt::format("[{}]", fmt::join(quoted, ", "));
 }
 
 std::string source_lines(const ApplicationSource& source, const fs::path& folder) {
@@ -126,19 +119,17 @@ std::string source_lines(const ApplicationSource& source, const fs::path& folder
           ? fmt::format("chart: {{path: {}, values: []}}", list)
           : fmt::format("{}: {}", source.kind == SourceKind::kCompose ? "compose" : "manifests", list);
   if (source.left_out.empty()) return text;
-  std::vector<std::string> names;
-  names.reserve(source.left_out.size());
-  for (const std::string& name : source.left_out) names.push_back(quoted_yaml(name));
-  return fmt::format("{}\nleave_out: [{}]  # a private copy cannot contain these", text,
-                     fmt::join(names, ", "));
+  return fmt::format("{}\nleave_out: {}  # a private copy cannot contain these", text,
+                     yaml_list(source.left_out));
 }
 
-std::string application_text(const std::string& name, const std::string& source,
-                             const env::Component& entry) {
+std::string application_text(const std::string& name, const std::string& source, const env::Entry& entry,
+                             const std::vector<std::string>& others) {
   return fmt::format(
       "# An application. docs/guides/your-application.md explains this file.\n"
       "version: 1\nname: {}\n{}\n"
-      "entry: [{}]  # the components that take requests\n\n"
+      "entry: [{}]  # the components that take requests\n"
+      "other_entries: {}  # a run tries these if its load reaches no other component\n\n"
       "# Without a client, Ordeal sends GET requests, and checks availability and recovery.\n"
       "options: {{port: {}, path: {}{}, hostname: localhost{}}}\n\n"
       "# To check the data too, remove the # from these lines, and adapt the request. It must store $MARK.\n"
@@ -149,9 +140,10 @@ std::string application_text(const std::string& name, const std::string& source,
       "# For more than commands can do, adapt client.py, and use these lines in their place:\n"
       "# client: [python3, client.py, \"{{{{port}}}}\"]\n"
       "# workloads: {{set: set-full}}\n",
-      quoted_yaml(name), source, quoted_yaml(entry.name), entry.port,
+      quoted_yaml(name), source, quoted_yaml(entry.component), yaml_list(others), entry.port,
       quoted_yaml(entry.path.empty() ? "/" : entry.path),
-      entry.path.empty() ? ", status: 200-499" : ", status: 200-399",
+      // Many APIs have no page at the root, or want a login for it.
+      entry.path.empty() ? R"(, status: "200-399,401-404")" : ", status: 200-399",
       entry.uses_tls ? R"(, https: "yes")" : "", entry.uses_tls ? "k" : "");
 }
 
@@ -173,18 +165,23 @@ Result<NewApplication> write_application(const fs::path& folder, const fs::path&
   const Result<std::string> client =
       os::read_file(fs::path(shipped_systems_folder()) / "starter/application/client.py");
   if (!client.ok()) return Error{ErrorCode::kInternal, client.error().message + ". Install Ordeal again"};
-  env::Component entry = guess_entry(application->components);
-  if (entry.port == 0) entry.port = 80;
-  application->dispensable.erase(entry.name);
   source->left_out.assign(application->dispensable.begin(), application->dispensable.end());
   if (!source->left_out.empty()) application = env::read_application(*source, "/", name);
   if (!application.ok()) return application.error();
-  const std::string text = application_text(name, source_lines(*source, whole_path(folder)), entry);
+  const env::Entry& entry = application->entries.front();
+  std::vector<std::string> others;
+  for (const env::Entry& other : application->entries) {
+    if (&other != &entry) others.push_back(fmt::format("{}:{}", other.component, other.port));
+  }
+  const std::string text = application_text(name, source_lines(*source, whole_path(folder)), entry, others);
   if (Status written = write_files(folder, {{"system.yaml", text}, {"client.py", *client}}); !written.ok())
     return written.error();
-  return NewApplication{application->environment, entry.name,
+  return NewApplication{application->environment,
+                        entry.component,
                         fmt::format("{} at port {}", entry.path.empty() ? "/" : entry.path, entry.port),
-                        application->refusal, source->left_out};
+                        application->refusal,
+                        source->left_out,
+                        others};
 }
 
 }  // namespace ordeal::campaign

@@ -6,6 +6,7 @@
 #include "controller/campaign/control_run.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
+#include "controller/campaign/load_reach.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
@@ -18,9 +19,11 @@
 #include "controller/env/driver/file_call_watch.h"
 #include "controller/env/driver/listener_effects.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/outside_hosts.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/node_names.h"
 #include "controller/report/report.h"
@@ -78,35 +81,12 @@ std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup
   for (const auto& [role, nodes] : seen.running) {
     components.push_back({role, nodes, std::ranges::find_first_of(nodes, entries) != nodes.end()});
     for (const auto& [from, to] : seen.connections) {
-      if (from == role) components.back().connects_to.push_back(to);
+      if (from == role && to == far_component(to)) components.back().connects_to.push_back(to);
     }
     for (const NodeId node : nodes)
       components.back().restarts += seen.restarts.contains(node) ? seen.restarts.at(node) : 0;
   }
   return components;
-}
-
-/// Which components the load can have reached. Empty: there are only entries.
-std::string reach_text(const std::vector<report::ComponentInfo>& components) {
-  std::set<std::string> called;
-  for (std::size_t hop = 0; hop < components.size(); ++hop) {
-    for (const report::ComponentInfo& each : components) {
-      if (each.is_entry || called.contains(each.name))
-        called.insert(each.connects_to.begin(), each.connects_to.end());
-    }
-  }
-  std::vector<std::string> reached;
-  std::vector<std::string> others;
-  for (const report::ComponentInfo& each : components) {
-    if (!each.is_entry) (called.contains(each.name) ? reached : others).push_back(each.name);
-  }
-  if (!reached.empty())
-    return fmt::format("connections led from the entry to {}{}{}", fmt::join(reached, ", "),
-                       others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "));
-  if (others.empty()) return {};
-  return fmt::format(
-      "no connection was seen from the entry to {}. Send requests that use more than the entry",
-      fmt::join(others, ", "));
 }
 
 class Campaign {
@@ -215,7 +195,10 @@ class Campaign {
           NoteKind::kSetup,
           "note: each node has a /tmp and a /run of its own. If the system needs the machine's, add "
           "`private_tmp: false` to system.yaml. To pass a file to the client program, use {{shared}}");
-    return quotes;
+    const env::Application* application = options_.system->application();
+    return application == nullptr
+               ? quotes
+               : quotes + env::outside_hosts_line(env::outside_hosts_text(*cluster_, *application));
   }
 
   /// Cluster up, load and faults, cluster down.
@@ -223,7 +206,9 @@ class Campaign {
     auto started = start_cluster();
     if (!started.ok()) return started.error();
     cluster_ = *std::move(started);
-    cluster_->set_roles(roles_in_use(options_.plan));
+    Roles components = roles_in_use(options_.plan);
+    components.merge(stand_ins_of(options_.plan));
+    cluster_->set_roles(std::move(components));
     for (const std::string& note : cluster_->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
     // A cluster that runs already may hold what an earlier run wrote.
@@ -237,6 +222,7 @@ class Campaign {
                    connection.error().message + explain_start(connection.error().message)};
     requests_.add(kSetUpCalls, connection->set_up_calls);
     endpoints_ = cluster_->endpoints();
+    reach_.look_before_load(*cluster_);
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
@@ -261,6 +247,7 @@ class Campaign {
     watch(make_loop, *connection, *cluster_, start);
     end_ = os::monotonic_now();
     summary_ = loop->summary();
+    reach_.look_after_load(*cluster_, summary_);
     if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0) {
       for (const std::string& quote : split_at<std::string>(explain_start(""), "\n"))
         observer_.note(NoteKind::kSetup, quote);
@@ -362,7 +349,7 @@ class Campaign {
   }
 
   Result<RunResult> judge() {
-    if (const std::string reach = reach_text(components_of(options_.plan, summary_.application));
+    if (const std::string reach = reach_.text(components_of(options_.plan, summary_.application));
         !reach.empty() && !options_.is_brief)
       observer_.note(NoteKind::kCleanup, reach);
     observer_.checking(recorder_->events());
@@ -423,6 +410,7 @@ class Campaign {
   HistoryMasks masks_;
   env::RunFolders folders_;
   RequestLog requests_;
+  LoadReach reach_{options_};
   std::vector<env::Endpoint> endpoints_;
   std::string named_paths_;  ///< System::private_tmp
   report::RunInfo info_;

@@ -112,12 +112,15 @@ void print_application(const env::Application& application, const Plan& plan,
                        const env::FaultSupport& support) {
   const std::vector<NodeId> entries = entry_nodes(plan);
   for (const env::Component& component : application.components) {
+    const bool has_role = plan.system.roles.contains(component.name);
     const bool is_entry =
-        !component.is_job && std::ranges::count(entries, plan.system.roles.at(component.name).front()) > 0;
+        has_role && std::ranges::count(entries, plan.system.roles.at(component.name).front()) > 0;
     fmt::print("{}: {} of {}{}\n", component.name,
                component.is_job ? "a one-off job" : plural(component.replicas, "replica"),
                component.image.empty() ? "an image that is built" : terminal_text(component.image),
-               is_entry ? ", entry" : "");
+               is_entry                       ? ", entry"
+               : has_role || component.is_job ? ""
+                                              : ", stand-in");
   }
   for (const std::string& note : application.notes) print_line("note: " + note);
   for (const std::string& part : support.unseen) print_line("not checked: " + part);

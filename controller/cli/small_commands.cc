@@ -59,12 +59,14 @@ int init_application(const std::string& folder, const std::string& from) {
   fmt::print(
       "Wrote {}/system.yaml. Ordeal will send GET {} to {}. If that guess is wrong, change the file.\n", word,
       terminal_text(made->request), made->entry);
+  if (!made->other_entries.empty())
+    fmt::print("Other components that may take requests: {}.\n", fmt::join(made->other_entries, ", "));
   if (!made->left_out.empty())
     fmt::print(
         "The test leaves out {}, because a private copy has no access to the machine or the cluster. To see "
         "the "
         "reasons, remove `leave_out` and try --dry-run.\n",
-        fmt::join(made->left_out, ", "));
+        terminal_text(fmt::format("{}", fmt::join(made->left_out, ", ")), PATH_MAX));
   if (!made->refusal.empty()) fmt::print("\n{}.\n", made->refusal);
   fmt::print("\n    ordeal run --system {}{}\n", word,
              made->environment == "k8s" ? " --image IMAGE    # see `ordeal image --help`" : "");

@@ -35,11 +35,21 @@ static void json_fields(JsonFields& json, Component& component) {
   json.field("spec", component.spec);
 }
 
+static void json_fields(JsonFields& json, Entry& entry) {
+  json.field("component", entry.component);
+  if (const auto port = json.converted("port", std::uint32_t{entry.port}))
+    entry.port = static_cast<std::uint16_t>(*port);
+  json.field("path", entry.path);
+  json.field("uses_tls", entry.uses_tls);
+}
+
 static void json_fields(JsonFields& json, Application& application) {
   json.field("environment", application.environment);
   json.field("components", application.components);
   json.field("shared", application.shared);
   json.field("allowed", application.allowed);
+  json.field("entries", application.entries);
+  json.field("has_guessed_entry", application.has_guessed_entry);
   json.field("notes", application.notes);
   json.field("lent_namespace", application.lent_namespace);
 }
@@ -112,8 +122,20 @@ static Dependencies find_dependencies(const Cluster& cluster, const std::vector<
     };
     add("/callees", true);
     add("/callers", false);
+    for (const boost::json::value& entry : os::list_at(root, "/http")) {
+      const std::string server = os::text_at(entry, "");
+      const std::size_t colon = std::min(server.find(':'), server.size());
+      if (const auto other = role_at.find(server.substr(0, colon)); other != role_at.end())
+        found.emplace(role_of[self.node], other->second + server.substr(colon));
+    }
   }
   return found;
+}
+
+Dependencies connections_now(const Cluster& cluster) {
+  std::vector<HttpRequest> requests = to_each_agent(cluster, "GET", "/connections");
+  for (HttpRequest& each : requests) each.timeout = seconds(2);
+  return find_dependencies(cluster, fetch_now(std::move(requests)));
 }
 
 Async<Checkup> check_up(Cluster& cluster, Transport& transport, CheckupRequest request) {

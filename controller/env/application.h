@@ -27,12 +27,16 @@ struct Component {
   std::string image;  ///< empty: it is built
   /// Its definition, in JSON. It may hold secrets, so it must reach neither the store nor a message.
   std::string spec;
+  /// Its restart policy shows that it is meant to end, although nothing waits for that.
+  bool may_finish = false;
+  std::vector<std::string> stands_in_for = {};  ///< outside hosts, whose names lead to it in the copy
+};
 
-  // What `ordeal init` guesses the entry from.
-  bool is_published = false;
-  bool is_depended_on = false;
-  std::uint16_t port = 0;  ///< of its HTTP health check, or else the first at which it serves; 0: none
-  std::string path = {};   ///< of that check; empty: it has none
+/// Where a component takes requests.
+struct Entry {
+  std::string component;
+  std::uint16_t port = 0;
+  std::string path = {};  ///< of its health check at that port; empty: it has none
   bool uses_tls = false;
 };
 
@@ -54,9 +58,11 @@ struct Application {
   std::vector<std::string> allowed = {};       ///< what the copy may reach outside itself
   std::vector<std::string> notes = {};         ///< how the copy differs from the original, as sentences
   std::vector<std::string> secret_files = {};  ///< that its definition takes values from
+  std::vector<Entry> entries = {};             ///< the components that may be its entry, the likeliest first
+  bool has_guessed_entry = false;              ///< system.yaml has `other_entries`
   std::string refusal = {};                    ///< why no isolated copy can be started; empty: one can
-  /// For `leave_out`: what is refused because it serves the machine or the cluster, as a monitor or a proxy
-  /// does, and on which nothing depends.
+  /// For `leave_out`: the refused components, objects and privileges that a test can do without, such as a
+  /// monitor of the machine.
   std::set<std::string> dispensable = {};
   /// Reads it again. Null for a compose file, and in a pod of `--parallel`.
   std::function<Result<Application>(const Rendering& rendering)> render = nullptr;
@@ -92,6 +98,9 @@ struct Supervised {
 [[nodiscard]] std::vector<std::string> confinement_flags(const std::vector<std::string>& allowed);
 /// Whether the agent's container can have a volume at this path, without hiding its own files.
 [[nodiscard]] bool is_data_path(const std::string& path);
+
+/// As Checkup::connections, but waits for the agents.
+[[nodiscard]] Dependencies connections_now(const Cluster& cluster);
 
 /// Ignores an agent that does not answer.
 Async<Checkup> check_up(Cluster& cluster, Transport& transport, CheckupRequest request);

@@ -1,6 +1,7 @@
 #include "controller/plan/components.h"
 
 #include "common/user_text.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"
 #include "nemesis/faults/targets.h"
@@ -109,6 +110,7 @@ void add_network_faults(const std::string& kind, const Dependencies& dependencie
   const bool cuts = fault_traits(kind).kind == FaultKind::kPartition;
   const bool loses_replies = fault_traits(kind).kind == FaultKind::kRequest;
   for (const auto& [from, to] : dependencies) {
+    if (to != far_component(to)) continue;
     FaultRequest request{kind,
                          cuts            ? ""
                          : loses_replies ? "lose-reply"
@@ -121,6 +123,26 @@ void add_network_faults(const std::string& kind, const Dependencies& dependencie
     deck.push_back(request);
     request.reject = true;
     if (cuts) deck.push_back(request);
+  }
+}
+
+/// What a provider does to its customers: it answers late, limits their rate, or is down behind its gateway.
+void add_provider_faults(const std::string& kind, const Roles& stand_ins, const Dependencies& dependencies,
+                         std::vector<FaultRequest>& deck) {
+  for (const auto& [from, to] : dependencies) {
+    if (!stand_ins.contains(far_component(to))) continue;
+    // Some retries get through.
+    FaultRequest request{kind, "delay", "all", {{std::string(kShareKey), 500}}, to};
+    request.role = from;
+    if (to == far_component(to)) {
+      deck.push_back(request);
+      continue;
+    }
+    request.shape = "status";
+    for (const int status : {429, 503}) {
+      request.figures["status"] = status;
+      deck.push_back(request);
+    }
   }
 }
 
@@ -177,6 +199,7 @@ std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles, const De
     const FaultKind drawn = fault_traits(kind).kind;
     if (drawn == FaultKind::kPartition || drawn == FaultKind::kPackets || drawn == FaultKind::kRequest) {
       add_network_faults(kind, dependencies, deck);
+      if (drawn == FaultKind::kRequest) add_provider_faults(kind, stand_ins_of(plan), dependencies, deck);
       continue;
     }
     for (const FaultRequest& request : fitting_requests(random, kind, plan.nodes)) {

@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/plan/listed_faults.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/targets.h"
 
@@ -35,6 +36,7 @@ std::optional<PlanProblem> check_members(const Plan& plan) {
                          fmt::format("is {}, so no node has the role {}. Raise it", plan.nodes, role)};
     covered += static_cast<std::uint32_t>(count);
   }
+  for (const auto& [name, nodes] : stand_ins_of(plan)) covered += static_cast<std::uint32_t>(nodes.size());
   if (plan.system.roles.empty() || covered == plan.nodes) return std::nullopt;
   return PlanProblem{"nodes", fmt::format("is {}, but only {} of them have a role. In system.yaml, leave out "
                                           "the `nodes` of one role, which then takes all others",

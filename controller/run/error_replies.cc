@@ -15,9 +15,9 @@ namespace {
 using ReplyWords = std::set<std::string>;
 
 /// Each may be a part of a word, as in `errorMessage`.
-constexpr std::array kErrorStems = {"error",       "exception", "fail",   "fatal",   "faultcode",
-                                    "denied",      "refuse",    "reject", "invalid", "timeout",
-                                    "unavailable", "cannot",    "couldn", "unable",  "exceeded"};
+constexpr std::array kErrorStems = {"error",  "exception", "fail",     "fatal",   "faultcode",   "denied",
+                                    "refuse", "reject",    "invalid",  "timeout", "unavailable", "cannot",
+                                    "couldn", "unable",    "exceeded", "starting"};
 constexpr std::array kStatusNames = {"code", "status", "statuscode", "status_code"};
 constexpr std::array kSuccessNames = {"ok", "success", "successful", "succeeded", "saved"};
 /// After a name such as `errors`, these say that there was none.

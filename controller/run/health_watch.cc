@@ -1,5 +1,7 @@
 #include "controller/run/health_watch.h"
 
+#include "controller/plan/stand_ins.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -15,7 +17,9 @@ constexpr Duration kCheckupGap = milliseconds(500);
 
 std::string dependencies_text(const Dependencies& dependencies) {
   std::vector<std::string> arrows;
-  for (const auto& [from, to] : dependencies) arrows.push_back(fmt::format("{}→{}", from, to));
+  for (const auto& [from, to] : dependencies) {
+    if (to == far_component(to)) arrows.push_back(fmt::format("{}→{}", from, to));
+  }
   if (arrows.empty())
     return "note: no component has connected to another, so random faults leave the network alone";
   return fmt::format("connections: {}", fmt::join(arrows, ", "));
@@ -65,10 +69,12 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
         fmt::format("note: {} has exited with code 0, so it counts as a one-off job", role.first));
     return true;
   });
+  const Roles stand_ins = stand_ins_of(plan_);
   for (const auto& [from, to] : checkup.connections) {
     // While a server does not listen, its closed connections look as if it had made them.
     if (had_faults_ && learned_.connections.contains({to, from})) continue;
-    if (learned_.running.contains(from) && learned_.running.contains(to))
+    if (learned_.running.contains(from) &&
+        (learned_.running.contains(to) || stand_ins.contains(far_component(to))))
       learned_.connections.emplace(from, to);
   }
   for (const auto& [node, count] : checkup.restarts) {

@@ -1,6 +1,7 @@
 #include "controller/run/random_rounds.h"
 
 #include "checkers/simple/round_terms.h"
+#include "controller/plan/stand_ins.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -233,6 +234,7 @@ bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput&
   restarted_ = now;
   std::vector<NodeId> nodes;
   for (const auto& [node, shown] : examiner_.nodes().all()) {
+    if (is_stand_in(plan_, node)) continue;
     if (!examiner_.nodes().is_excused(node) && !examiner_.health().has_finished(node)) nodes.push_back(node);
   }
   if (!nodes.empty()) faults_.restart(std::move(nodes), FaultRunner::Restart::kAfterFailedRound, now, output);

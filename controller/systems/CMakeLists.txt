@@ -3,6 +3,7 @@ add_subdirectory(http)
 ordeal_library(systems
   HEADERS catalog.h credentials.h holder_process.h holders.h secrets.h system_under_test.h
           application/compose_file.h application/compose_keys.h application/kubernetes_objects.h application/read_application.h
+          application/entries.h application/json_changes.h application/kubernetes_changes.h application/outlines.h
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h external/system_plan.h
@@ -20,6 +21,7 @@ ordeal_library(systems
           external/command_keys.cc external/command_setup.cc external/application_keys.cc external/system_components.cc maelstrom/maelstrom_system.cc
           application/compose_file.cc application/kubernetes_objects.cc application/kubernetes_rules.cc
           application/compose_keys.cc application/read_application.cc
+          application/compose_outline.cc application/entries.cc application/kubernetes_changes.cc application/kubernetes_outline.cc
   DEPS ordeal::common ordeal::env_pipes ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::checker_driver ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::os_ed25519 ordeal::os_sha256
                ordeal::os_json ordeal::workloads ordeal::yaml Boost::json)

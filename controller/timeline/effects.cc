@@ -75,6 +75,9 @@ bool has_met(const RunInfo& info, const ApplicationPart& part, const FaultRecord
   if (!fault.began || is_idle_on_links(fault) || !has_any_of(*part.component, fault.nodes)) return false;
   const auto far_end = std::ranges::find_if(
       info.components, [&](const ComponentInfo& other) { return is_named_by(other, fault.remote); });
+  // A stand-in is not among the components.
+  if (far_end == info.components.end() && !part.to.empty())
+    return part.to == fault.remote.substr(0, fault.remote.find(':'));
   return part.to == (far_end == info.components.end() ? "" : far_end->name);
 }
 

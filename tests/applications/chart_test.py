@@ -1,9 +1,12 @@
 """The example shop from its chart. Run it in `with k8s`, with the program in the variable ORDEAL."""
 
+import json
+import shutil
 import subprocess
 import tempfile
 
 import test_main
+from projects_test import BRIEF, SERVER
 from shop import NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 IMAGE = "k8s-lab.local/ordeal:test"
@@ -54,6 +57,53 @@ class Long(LongShop, Shop):
     def own_copy_state(self):
         columns = "--output=custom-columns=:metadata.uid,:status.containerStatuses[*].containerID"
         return shell(*OWN, "get", "pods,persistentvolumeclaims", columns), shell(*OWN, *ORDERS)
+
+    def test_copy_leaves_the_namespace_and_the_claim_that_the_project_states(self):
+        def named(kind, name, **rest):
+            return {"apiVersion": "apps/v1" if kind == "Deployment" else "v1", "kind": kind,
+                    "metadata": {"name": name, "namespace": "own"}, **rest}
+
+        def served(name, script, **pod):
+            container = {"name": name, "image": "shop.local/shop:1",
+                         "env": [{"name": "SERVER", "value": SERVER}],
+                         "command": ["sh", "-ec", f'{script} exec python3 -c "$SERVER"'],
+                         "volumeMounts": [{"name": "data", "mountPath": "/data"}] if pod else []}
+            labels = {"app": name}
+            template = {"metadata": {"labels": labels}, "spec": {"containers": [container], **pod}}
+            return [named("Service", name, spec={"selector": labels, "ports": [{"port": 8080}]}),
+                    named("Deployment", name,
+                          spec={"selector": {"matchLabels": labels}, "template": template})]
+
+        def apply(*objects):
+            shell("kubectl", "apply", "--filename=-", input=json.dumps({"apiVersion": "v1", "kind": "List",
+                                                                        "items": objects}))
+
+        def own_state():
+            return (shell(*OWN, "get", "deployments,services,persistentvolumeclaims",
+                          "--output=custom-columns=:metadata.uid,:metadata.generation"),
+                    shell(*OWN, "exec", "deploy/web", "--", "sh", "-c", "ls /data; cat /data/rows"))
+
+        volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "kept"}}]
+        shell("kubectl", "create", "namespace", "own")
+        self.addCleanup(shell, "kubectl", "delete", "namespace", "own")
+        apply(named("PersistentVolumeClaim", "kept",
+                    spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}),
+              *served("web", "echo mine > /data/rows;", volumes=volumes, terminationGracePeriodSeconds=0))
+        shell(*OWN, "rollout", "status", "deploy/web")
+        before = own_state()
+        script = ("test ! -e /data/rows; echo copy > /data/rows; (wget -q pay.test || true) & "
+                  "CALLS='http://rows.own.svc:8080 http://api.mail.test:8080'")
+        objects = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "own"}},
+                   *served("web", script, volumes=volumes), *served("rows", ""), *served("mail", "")]
+        (self.folder / "app.json").write_text(json.dumps({"kind": "List", "items": objects}))
+        shutil.rmtree(self.system.parent)
+        self.ordeal(0, "init", "shop", "--from", "app.json")
+        self.system.write_text(self.system.read_text() + "stand_ins: {mail: api.mail.test}\n")
+        said = " ".join(self.run_shop(0, BRIEF).split())
+        self.assertIn("tried to reach: pay.test (web)", said)
+        self.assertEqual(self.components()["web"]["connects_to"], ["mail", "rows"])
+        self.assertEqual(own_state(), before)
+        self.assertEqual(before[1], "rows\nmine\n")
 
     def test_a_search_in_two_pods_outlives_one(self):
         self.use_orders_client()

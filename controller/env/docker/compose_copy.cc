@@ -13,7 +13,9 @@
 #include "controller/env/docker/service_image.h"
 #include "controller/env/lost_supervisor.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/outside_hosts.h"
 #include "controller/env/replica_end.h"
+#include "controller/env/start_watch.h"
 #include "os/clocks.h"
 #include "os/json.h"
 #include "os/process.h"
@@ -95,7 +97,13 @@ class ComposeCopy final : public Cluster {
     if (done.ok()) done = add_members(*subnet);
     events_.emplace(engine_, fmt::format(R"({{"event":["die"],"label":["{}={}"]}})", kRunLabel, run_));
     if (done.ok()) done = create_containers();
-    return done.ok() ? start_in_order() : done;
+    if (!done.ok() || (done = start_in_order()).ok()) return done;
+    std::multimap<std::string, Endpoint> jobs;
+    for (const Member& member : members_) {
+      if (member.component->is_job) jobs.emplace(member.component->name, member.site.self);
+    }
+    return Error{done.error().code,
+                 done.error().message + outside_hosts_line(outside_hosts_text(*this, application_, jobs))};
   }
 
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
@@ -178,6 +186,7 @@ class ComposeCopy final : public Cluster {
     std::string container;
     Stage stage = Stage::kCreated;
     std::string health;  ///< why its last health check failed
+    std::int64_t restarts = 0;
     MonotonicTime started;
     MonotonicTime next_check;  ///< of its health, while the copy starts
     std::optional<EngineStream> output;
@@ -194,26 +203,14 @@ class ComposeCopy final : public Cluster {
     return quote_output(engine_, member.container, log_of(member, "node"));
   }
 
-  /// Builds come first, because a service may use the image that another one builds.
   Status provide_services() {
-    std::map<std::string, std::string> built;
-    for (const bool builds : {true, false}) {
-      for (const Component& component : application_.components) {
-        if (component.image.empty() != builds) continue;
-        json::value spec = os::read_json(component.spec);
-        const std::string named = os::text_at(spec, "/image");
-        const bool is_built = !named.empty() && built.contains(named);
-        const std::string image = builds     ? fmt::format("{}-{}", run_, services_.size())
-                                  : is_built ? built[named]
-                                             : named;
-        Status there;
-        if (builds) there = build_service_image(engine_, spec, built[named] = image, run_);
-        if (!builds && !is_built) there = pull_service_image(engine_, spec);
-        auto facts = there.ok() ? look_at_image(engine_, image) : there.error();
-        if (!facts.ok()) return facts.error();
-        images_[component.name] = image;
-        services_.try_emplace(component.name, component.name, std::move(spec), *std::move(facts));
-      }
+    auto images = provide_service_images(engine_, application_, run_);
+    if (!images.ok()) return images.error();
+    images_ = *std::move(images);
+    for (const Component& component : application_.components) {
+      auto facts = look_at_image(engine_, images_.at(component.name));
+      if (!facts.ok()) return facts.error();
+      services_.try_emplace(component.name, component.name, os::read_json(component.spec), *std::move(facts));
     }
     return {};
   }
@@ -278,7 +275,8 @@ class ComposeCopy final : public Cluster {
   /// The names that other services give this one in their `links`.
   [[nodiscard]] std::vector<std::string> aliases_of(const Member& member) const {
     const std::string project = os::text_at(os::read_json(application_.shared), "/name");
-    std::vector<std::string> aliases = {fmt::format("{}-{}", project, member.name)};
+    std::vector<std::string> aliases = member.component->stands_in_for;
+    aliases.push_back(fmt::format("{}-{}", project, member.name));
     for (const auto& [name, service] : services_) {
       for (const json::value& link : os::list_at(service.spec(), "/links")) {
         const std::string text = os::text_at(link, "");
@@ -398,11 +396,14 @@ class ComposeCopy final : public Cluster {
       return std::max(began, std::ranges::max_element(members_, {}, &Member::started)->started) +
              start_limit();
     };
+    StartWatch start(options_.log_directory,
+                     [](const std::string& text) { fmt::print(stderr, "{}\n", text); });
     for (; os::monotonic_now() < end(); ::poll(nullptr, 0, kLookAgainMs)) {
       for (Member& member : members_) {
         if (Status done = advance(member); !done.ok()) return done;
       }
       if (Status alive = check_alive(); !alive.ok() || std::ranges::all_of(members_, is_up)) return alive;
+      if (Status fit = tell_delays(start); !fit.ok()) return fit;
       keep_agents_alive();
     }
     // A health check that nothing waits for may be broken, or may need the outside.
@@ -412,11 +413,27 @@ class ComposeCopy final : public Cluster {
                                                            : nullptr;
       if (late == nullptr || late->stage != Stage::kRunning) continue;
       return invalid_argument(fmt::format(
-          "{} did not {} within {}{}. If it needs longer, raise start_timeout in system.yaml. If it needs a "
-          "host outside "
-          "the copy, list that under `allow`; {}",
-          late->name, late->component->is_job ? "finish" : "become healthy", to_text(start_limit()),
+          "{} did not {} within {}{}. If it needs longer, raise start_timeout in system.yaml; {}", late->name,
+          late->component->is_job ? "finish" : "become healthy", to_text(start_limit()),
           late->health.empty() ? "" : fmt::format(" ({})", terminal_text(late->health)), log_end(*late)));
+    }
+    return {};
+  }
+
+  Status tell_delays(StartWatch& start) {
+    for (const Member& member : members_) {
+      const auto awaits = [&](const Member& other) {
+        return other.stage == Stage::kCreated && awaited_by(other) == &member;
+      };
+      const auto waiting = std::ranges::find_if(members_, awaits);
+      const bool is_needed = member.is_entry || member.component->is_job || waiting != members_.end();
+      if (Status fit = start.restarted(member.name, member.restarts, is_needed); !fit.ok()) return fit;
+      if (member.stage != Stage::kRunning) continue;
+      start.waits(
+          member.name,
+          fmt::format("{} waits for {} to {}{}", waiting == members_.end() ? "Ordeal" : waiting->name,
+                      member.name, member.component->is_job ? "finish" : "become healthy",
+                      member.health.empty() ? "" : ". Its check says: " + terminal_text(member.health)));
     }
     return {};
   }
@@ -476,10 +493,11 @@ class ComposeCopy final : public Cluster {
     const NodeId node = member.site.self.node;
     const auto end = read_end_record(line);
     if (!end) return;
-    if (end->restarted && !member.component->is_job) ++restarts_[node];
+    if (end->restarted) ++member.restarts;
+    if (end->restarted && !member.component->is_job) restarts_[node] = member.restarts;
     std::optional<NodeDeath> death = replica_death(node, end, "");
     if (!death) return;
-    if (end->finished && !member.is_entry && !load_began_) {
+    if (end->finished && !member.is_entry && (!load_began_ || member.component->may_finish)) {
       member.stage = Stage::kFinished;
       return;
     }

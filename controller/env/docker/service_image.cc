@@ -32,18 +32,6 @@ Status run_docker(const Engine& engine, const std::vector<std::string>& argument
   return invalid_argument(fmt::format("cannot {}:\n{}", shown, printable(end)));
 }
 
-}  // namespace
-
-std::vector<std::string> docker_command(const Engine& engine) {
-  return {"docker", "--host=unix://" + engine.socket()};
-}
-
-Result<boost::json::value> look_at_image(const Engine& engine, const std::string& name) {
-  const auto answer = engine.ask("GET", "/images/" + os::percent_encode(name) + "/json");
-  if (!answer.ok()) return answer.error();
-  return os::read_json(*answer);
-}
-
 Status pull_service_image(const Engine& engine, const boost::json::value& service) {
   const std::string image = os::text_at(service, "/image");
   const auto there = look_at_image(engine, image);
@@ -86,6 +74,85 @@ Status build_service_image(const Engine& engine, const boost::json::value& servi
   }
   arguments.insert(arguments.end(), {"--", context});
   return run_docker(engine, arguments, "build " + context, inline_file);
+}
+
+class ServiceImages {
+ public:
+  ServiceImages(const Engine& engine, const Application& application, std::string run)
+      : engine_(engine),
+        run_(std::move(run)),
+        specs_(os::object_at(os::read_json(application.shared), "/x-contexts")) {
+    for (const Component& component : application.components)
+      specs_.as_object()[component.name] = os::read_json(component.spec);
+  }
+
+  Result<std::string> provide(const std::string& name) {
+    if (const auto [known, is_new] = images_.try_emplace(name); !is_new) {
+      if (!known->second.empty()) return known->second;
+      return invalid_argument(fmt::format(
+          "the build of {} needs its own image. Correct `additional_contexts`", terminal_text(name)));
+    }
+    Result<std::string> image = make(os::part_at(specs_, "/" + name));
+    if (image.ok()) images_[name] = *image;
+    return image;
+  }
+
+ private:
+  Result<std::string> make(boost::json::value spec) {
+    if (os::part_at(spec, "/build").is_null()) {
+      for (const auto& other : os::object_at(specs_, "")) {
+        // A service may use the image that another one builds.
+        if (!os::part_at(other.value(), "/build").is_null() &&
+            os::part_at(other.value(), "/image") == os::part_at(spec, "/image"))
+          return provide(std::string(other.key()));
+      }
+      const Status pulled = pull_service_image(engine_, spec);
+      return pulled.ok() ? Result<std::string>(os::text_at(spec, "/image")) : pulled.error();
+    }
+    const boost::json::object contexts = os::object_at(spec, "/build/additional_contexts");
+    for (const auto& context : contexts) {
+      constexpr std::string_view kService = "service:";  // Only Compose knows this kind of context.
+      const std::string source = os::text_at(context.value(), "");
+      if (!source.starts_with(kService)) continue;
+      Result<std::string> base = provide(source.substr(kService.size()));
+      if (!base.ok()) return base;
+      spec.at_pointer("/build/additional_contexts").as_object()[context.key()] = "docker-image://" + *base;
+    }
+    const std::string tag = fmt::format("{}-{}", run_, builds_++);
+    const Status built = build_service_image(engine_, spec, tag, run_);
+    return built.ok() ? Result<std::string>(tag) : built.error();
+  }
+
+  const Engine& engine_;
+  std::string run_;
+  boost::json::value specs_;
+  std::map<std::string, std::string> images_;  ///< empty while it is being made
+  int builds_ = 0;
+};
+
+}  // namespace
+
+std::vector<std::string> docker_command(const Engine& engine) {
+  return {"docker", "--host=unix://" + engine.socket()};
+}
+
+Result<boost::json::value> look_at_image(const Engine& engine, const std::string& name) {
+  const auto answer = engine.ask("GET", "/images/" + os::percent_encode(name) + "/json");
+  if (!answer.ok()) return answer.error();
+  return os::read_json(*answer);
+}
+
+Result<std::map<std::string, std::string>> provide_service_images(const Engine& engine,
+                                                                  const Application& application,
+                                                                  const std::string& run) {
+  ServiceImages images(engine, application, run);
+  std::map<std::string, std::string> names;
+  for (const Component& component : application.components) {
+    Result<std::string> image = images.provide(component.name);
+    if (!image.ok()) return image.error();
+    names[component.name] = *std::move(image);
+  }
+  return names;
 }
 
 }  // namespace ordeal::env::docker

@@ -2,10 +2,12 @@
 // The image of a compose service. The user's `docker` command pulls and builds, because it has their logins
 // and their builder.
 
+#include "controller/env/application.h"
 #include "controller/env/docker/engine.h"
 
 #include <boost/json/value.hpp>
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,11 +19,9 @@ namespace ordeal::env::docker {
 /// What GET /images/NAME/json says. kNotFound: the engine does not have it.
 [[nodiscard]] Result<boost::json::value> look_at_image(const Engine& engine, const std::string& name);
 
-/// Pulls the service's image if the engine lacks it.
-[[nodiscard]] Status pull_service_image(const Engine& engine, const boost::json::value& service);
-
-/// Builds it under the name `tag`, with the label of the run. The user's own tag stays as it is.
-[[nodiscard]] Status build_service_image(const Engine& engine, const boost::json::value& service,
-                                         const std::string& tag, const std::string& run);
+/// Builds the images of the components, and pulls those that the engine lacks. Gives their names by
+/// component. A built image gets a name and the label of the run, so the user's own tag stays as it is.
+[[nodiscard]] Result<std::map<std::string, std::string>> provide_service_images(
+    const Engine& engine, const Application& application, const std::string& run);
 
 }  // namespace ordeal::env::docker

@@ -1,10 +1,13 @@
 #include "controller/systems/application/compose_file.h"
 
 #include "common/duration.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "common/yaml/document.h"
 #include "controller/plan/yaml_tree.h"
 #include "controller/systems/application/compose_keys.h"
+#include "controller/systems/application/json_changes.h"
+#include "controller/systems/application/outlines.h"
 #include "controller/systems/application/read_application.h"
 #include "os/files.h"
 #include "os/json.h"
@@ -17,8 +20,8 @@
 #include <algorithm>
 #include <climits>
 #include <filesystem>
+#include <map>
 #include <optional>
-#include <regex>
 #include <set>
 
 namespace ordeal::env {
@@ -46,42 +49,43 @@ RestartPolicy restart_policy_of(const json::value& service) {
                                                                              : RestartPolicy::kNever;
 }
 
-void find_service_port(const json::value& service, Component& component) {
-  component.is_published = !os::list_at(service, "/ports").empty();
-  for (const json::value& port : os::list_at(service, "/ports")) {
-    if (component.port == 0 && os::text_at(port, "/protocol") != "udp")
-      component.port = static_cast<std::uint16_t>(os::number_at(port, "/target"));
-  }
-  if (component.port == 0)
-    component.port =
-        static_cast<std::uint16_t>(std::strtoul(os::text_at(service, "/expose/0").c_str(), nullptr, 10));
-  std::string test;
-  for (const json::value& word : os::list_at(service, "/healthcheck/test"))
-    test += os::text_at(word, "") + " ";
-  static const std::regex url(
-      R"(\b(curl|wget|http)\b.*?(https?://)?(localhost|127\.0\.0\.1|0\.0\.0\.0)(:(\d{1,5})|:\$\{?\w+\}?)?(/[^\s'"|;&)$?]*)?)");
-  constexpr std::size_t kSearchedBytesMax = 2000;  // std::regex recurses for each.
-  test.resize(std::min(test.size(), kSearchedBytesMax));
-  std::smatch found;
-  if (!std::regex_search(test, found, url)) return;
-  component.uses_tls = test.find("https://") != std::string::npos;
-  if (found[5].matched) component.port = static_cast<std::uint16_t>(std::stoul(found[5]));
-  if (!found[4].matched) component.port = component.uses_tls ? 443 : 80;
-  // Without its query, which may hold a secret.
-  component.path = found[6].matched ? found[6].str() : "/";
+/// A weaker policy than that of another service is no oversight if the file states it.
+bool is_meant_to_end(const json::value& service, const json::object& all) {
+  const bool is_stated =
+      !(os::text_at(service, "/restart") + os::text_at(service, "/deploy/restart_policy/condition")).empty();
+  return is_stated && std::ranges::any_of(all, [&](const auto& other) {
+           return restart_policy_of(other.value()) > restart_policy_of(service);
+         });
 }
 
-/// Why a copy of this file or folder cannot stand in for it. Empty: it can.
-std::string why_not_copied(const std::filesystem::path& source) {
-  const std::string folder = (source / "").lexically_normal();
-  std::error_code ignored;  // Ignored: what is missing becomes an empty folder, as it does in Docker.
-  if (source.extension() == ".sock" || std::filesystem::is_socket(source, ignored))
-    return "a socket of this machine";
-  const auto is_below = [&](const char* top) { return folder.starts_with(top); };
-  const bool is_machines =
-      folder == "/" || folder == "/run/" || folder == "/var/run/" ||
-      std::ranges::any_of(std::array{"/proc/", "/sys/", "/dev/", "/var/lib/docker/"}, is_below);
-  return is_machines && source != "/dev/null" ? "a part of this machine itself" : "";
+/// `part` is the target of a mount, or a key such as "pid". False: the service lacks it.
+bool remove_from_service(json::value& service, const std::string& part) {
+  if (part.starts_with('/'))
+    return erase_items(service, "/volumes",
+                       [&](const json::value& mount) { return os::text_at(mount, "/target") == part; });
+  if (part == "cap_add")
+    return erase_items(service, "/cap_add",
+                       [](const json::value& added) { return escapes_isolation(os::text_at(added, "")); });
+  const std::string pointer = "/" + replace_all(part, ".", "/");
+  json::object* parent = object_to_change(service, pointer.substr(0, pointer.rfind('/')));
+  return parent != nullptr && parent->erase(pointer.substr(pointer.rfind('/') + 1)) > 0;
+}
+
+/// Projects share the machine's only because Docker's 64 MiB are too few. False: this service does not.
+bool use_own_shared_memory(json::value& service) {
+  const bool mounted = erase_items(service, "/volumes", [](const json::value& mount) {
+    return os::text_at(mount, "/source") == "/dev/shm" && os::text_at(mount, "/target") == "/dev/shm";
+  });
+  if (!(os::text_at(service, "/ipc") == "host" && remove_from_service(service, "ipc")) && !mounted)
+    return false;
+  service.as_object().emplace("shm_size", std::int64_t{1} << 30U);
+  return true;
+}
+
+/// A proxy may reach the engine through another service, which has its socket.
+bool asks_the_engine(const json::value& service) {
+  return json::serialize(os::part_at(service, "/command")).find("providers.docker.endpoint") !=
+         std::string::npos;
 }
 
 /// Without links, and with a slash at the end.
@@ -104,30 +108,76 @@ class ComposeReader {
   }
 
   Result<Application> read() && {
-    for (const auto& [key, names] : {std::pair("jobs", &source_.jobs), {"leave_out", &source_.left_out}}) {
-      for (const std::string& name : *names) {
-        if (!services().contains(name) && !(names == &source_.left_out && name.starts_with('/')))
-          return invalid_argument(fmt::format("`{}` in system.yaml has '{}', which is not a service of {}",
-                                              key, terminal_text(name),
-                                              terminal_text(source_.paths.front(), PATH_MAX)));
-      }
-    }
+    if (Status known = check_names(); !known.ok()) return known.error();
     for (const auto& service : services()) {
       if (std::ranges::count(source_.left_out, std::string(service.key())) == 0)
         add_service(service.key(), service.value());
     }
+    choose_entries();
     if (Status emptied = empty_folders(); !emptied.ok()) return emptied.error();
     note_starting_files();
     application_.refusal = refusal_text(refusals_);
     for (const auto& secret : os::object_at(model_, "/secrets"))
       keep_secret(os::text_at(secret.value(), "/file"));
+    keep_build_contexts();
     model_.as_object().erase("services");
     application_.shared = json::serialize(model_);
     return std::move(application_);
   }
 
  private:
+  /// What a service would have to do without.
+  struct Obstacles {
+    std::set<std::string> parts;  ///< for `leave_out`
+    bool serves_machine = false;
+  };
+
   [[nodiscard]] const json::object& services() const { return os::object_at(model_, "/services"); }
+
+  /// Also removes the parts that `leave_out` names.
+  Status check_names() {
+    for (const auto& [key, names] : {std::pair("jobs", &source_.jobs), {"leave_out", &source_.left_out}}) {
+      for (const std::string& name : *names) {
+        if (services().contains(name) || (names == &source_.left_out && name.starts_with('/'))) continue;
+        const auto part = names == &source_.left_out ? part_named(name) : std::nullopt;
+        json::value* service = part ? part_to_change(model_, "/services/" + part->first) : nullptr;
+        if (service != nullptr && remove_from_service(*service, part->second)) continue;
+        return invalid_argument(fmt::format("`{}` in system.yaml has '{}', which is not a {}service of {}",
+                                            key, terminal_text(name), part ? "key or a mount of a " : "",
+                                            terminal_text(source_.paths.front(), PATH_MAX)));
+      }
+    }
+    return {};
+  }
+
+  void choose_entries() {
+    std::vector<Outline> outlines;
+    for (const Component& component : application_.components) {
+      if (!component.is_job) outlines.push_back(outline_of_service(component.name, model_, source_.left_out));
+    }
+    const std::vector<Assessment> all = assess_components(std::move(outlines));
+    application_.entries = entries_among(all);
+    for (const auto& [name, obstacles] : obstacles_) {
+      if (can_do_without(all, name, obstacles.serves_machine)) {
+        application_.dispensable.insert(name);
+        continue;
+      }
+      for (const std::string& part : obstacles.parts) application_.dispensable.insert(name + ":" + part);
+    }
+  }
+
+  /// A build may start from the image of another service, which need not run.
+  void keep_build_contexts() {
+    json::object kept;
+    for (const auto& service : services()) {
+      for (const auto& context : os::object_at(service.value(), "/build/additional_contexts")) {
+        const auto named = part_named(os::text_at(context.value(), ""));
+        if (named && named->first == "service" && services().contains(named->second))
+          kept[named->second] = services().at(named->second);
+      }
+    }
+    if (!kept.empty()) model_.as_object()["x-contexts"] = std::move(kept);
+  }
 
   /// `path` is such as "services.web.ports[0]". A later file overrides an earlier one.
   [[nodiscard]] std::string place_of(const std::string& path) const {
@@ -166,7 +216,15 @@ class ComposeReader {
           (std::filesystem::path(source_.paths.front()).parent_path() / file).lexically_normal());
   }
 
-  void add_service(const std::string& name, const json::value& service) {
+  /// `part`: what `leave_out` can name to remove the cause. Empty: the service would not work without it.
+  void refuse_power(const std::string& service, const std::string& key, const std::string& what,
+                    const std::string& part) {
+    refuse(service, key, what);
+    Obstacles& obstacles = obstacles_[service];
+    if (!part.empty()) obstacles.parts.insert(part);
+  }
+
+  void add_service(const std::string& name, json::value service) {
     Component component;
     component.name = name;
     for (const char* key : {"/scale", "/deploy/replicas"}) {
@@ -177,7 +235,6 @@ class ComposeReader {
     component.is_job = std::ranges::count(source_.jobs, name) > 0;
     for (const auto& other : services()) {
       const json::value& need = os::part_at(other.value(), "/depends_on/" + name);
-      component.is_depended_on = component.is_depended_on || !need.is_null();
       component.is_job =
           component.is_job || os::text_at(need, "/condition") == "service_completed_successfully";
     }
@@ -185,14 +242,17 @@ class ComposeReader {
     const Result<Duration> grace = parse_duration(os::text_at(service, "/stop_grace_period"));
     component.grace = grace.ok() ? *grace : seconds(10);
     if (os::part_at(service, "/build").is_null()) component.image = os::text_at(service, "/image");
+    component.may_finish = is_meant_to_end(service, services());
+    if (use_own_shared_memory(service))
+      application_.notes.push_back(name + " gets a /dev/shm of its own, in place of this machine's");
     component.spec = json::serialize(service);
-    find_service_port(service, component);
-    const std::size_t refused = refusals_.size();
     const UnhonouredKeys keys = find_unhonoured_keys(service);
-    for (const auto& [key, what] : keys.refused) refuse(name, key, what);
+    for (const auto& [key, what] : keys.refused)
+      refuse_power(name, key, what, key == "volumes_from" || key == "provider" ? "" : key);
+    if (asks_the_engine(service) || keys.refused.contains("use_api_socket"))
+      obstacles_[name].serves_machine = true;
     check_privileges(name, service);
     check_bind_mounts(name, service);
-    if (refusals_.size() > refused && !component.is_depended_on) application_.dispensable.insert(name);
     check_files(name, service);
     note_differences(name, service, keys.left_out);
     application_.components.push_back(std::move(component));
@@ -201,16 +261,21 @@ class ComposeReader {
   void check_privileges(const std::string& name, const json::value& service) {
     for (const char* key : {"network_mode", "pid", "ipc", "uts", "userns_mode", "cgroup"}) {
       const std::string mode = os::text_at(service, fmt::format("/{}", key));
+      // On the machine's network, services find each other at localhost.
+      const bool is_needed = std::string_view(key) == "network_mode" && services().size() > 1;
       if (mode == "host")
-        refuse(name, key, fmt::format("shares a namespace with this machine ({}: host)", key));
+        refuse_power(name, key, fmt::format("shares a namespace with this machine ({}: host)", key),
+                     is_needed ? "" : key);
       if (mode.starts_with("service:") || mode.starts_with("container:"))
-        refuse(
+        refuse_power(
             name, key,
-            fmt::format("shares a namespace with another container ({}), but each node needs its own", key));
+            fmt::format("shares a namespace with another container ({}), but each node needs its own", key),
+            "");
     }
     for (const json::value& capability : os::list_at(service, "/cap_add")) {
       if (escapes_isolation(os::text_at(capability, "")))
-        refuse(name, "cap_add", fmt::format("has the capability {}", os::text_at(capability, "")));
+        refuse_power(name, "cap_add", fmt::format("has the capability {}", os::text_at(capability, "")),
+                     "cap_add");
     }
   }
 
@@ -221,9 +286,10 @@ class ComposeReader {
       bound_.insert(real_folder(source));
       if (!os::flag_at(mount, "/read_only")) writable_.insert(real_folder(source));
       const std::string what = why_not_copied(source);
-      if (!what.empty())
-        refuse(name, path_of_volume(name, os::text_at(mount, "/target")),
-               fmt::format("mounts {}, {}", source, what));
+      if (what.empty()) continue;
+      const std::string target = os::text_at(mount, "/target");
+      refuse_power(name, path_of_volume(name, target), fmt::format("mounts {}, {}", source, what), target);
+      obstacles_[name].serves_machine = true;
     }
   }
 
@@ -272,11 +338,10 @@ class ComposeReader {
         refuse(name, key, fmt::format("has a mount of the type {}", type));
       } else if (!os::text_at(mount, "/volume/subpath").empty()) {
         refuse(name, key, "mounts a subpath of a volume, which a copy does not support");
-      } else if (os::flag_at(volume, "/external")) {
-        refuse(name, key, fmt::format("mounts the external volume {}", source));
-      } else if (!os::object_at(volume, "/driver_opts").empty()) {
-        refuse(name, key,
-               fmt::format("mounts the volume {}, whose driver options lead outside the copy", source));
+      } else if ((os::flag_at(volume, "/external") || !os::object_at(volume, "/driver_opts").empty()) &&
+                 replaced_.insert(source).second) {
+        application_.notes.push_back("a fresh, empty volume replaces the external volume " +
+                                     terminal_text(source));
       }
     }
     for (const std::string kind : {"secrets", "configs"}) {
@@ -311,7 +376,9 @@ class ComposeReader {
   const ApplicationSource& source_;
   std::vector<YamlNode> files_;
   std::vector<std::string> refusals_;
-  std::set<std::string> bound_;     ///< the sources of bind mounts, as of real_folder
+  std::map<std::string, Obstacles> obstacles_;  ///< by service
+  std::set<std::string> replaced_;              ///< volumes
+  std::set<std::string> bound_;                 ///< the sources of bind mounts, as of real_folder
   std::set<std::string> writable_;  ///< those that a service may change, and that do not start empty
   Application application_;
 };

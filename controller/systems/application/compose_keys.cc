@@ -18,6 +18,14 @@ struct ComposeKeys {
   std::string_view refusal = {};  ///< empty: they are honoured
 };
 
+/// Without these, a service behaves the same in a test, so they get no note. Each has its whole path.
+constexpr std::string_view kImmaterialKeys =
+    " annotations attach develop labels logging ports pull_policy tty mem_reservation cpu_shares "
+    "build.cache_from build.cache_to build.labels build.tags depends_on.*.restart deploy.labels "
+    "deploy.placement deploy.update_config deploy.rollback_config deploy.resources.reservations.cpus "
+    "deploy.resources.reservations.memory deploy.restart_policy.delay deploy.restart_policy.window "
+    "healthcheck.retries volumes.bind.selinux volumes.consistency ";
+
 constexpr auto kComposeKeys = std::to_array<ComposeKeys>({
     {"", "image platform pull_policy=missing pull_policy=if_not_present pull_policy=never pull_policy=build"},
     {"", "command entrypoint environment env_file extends init profiles stdin_open working_dir"},
@@ -77,7 +85,7 @@ void collect_keys(const boost::json::value& part, const std::string& parent, Unh
     if (has_keys_below(path + ".")) {
       collect_keys(member.value(), path + ".", found);
     } else if (keys == nullptr) {
-      found.left_out.insert(path);
+      if (kImmaterialKeys.find(" " + path + " ") == std::string_view::npos) found.left_out.insert(path);
     } else if (!keys->refusal.empty()) {
       found.refused[path] = keys->refusal;
     }

@@ -1,6 +1,6 @@
 #pragma once
 // What a private copy does with each key of a compose service: it honours the key, refuses it, or leaves it
-// out with a note. A key that the table lacks is left out, so none is dropped in silence.
+// out. A key that no list has gets a note, so none that matters is dropped in silence.
 
 #include <boost/json/value.hpp>
 

@@ -6,6 +6,8 @@
 #include "common/user_text.h"
 #include "controller/env/k8s/api/pod_spec.h"
 #include "controller/plan/yaml_tree.h"
+#include "controller/systems/application/kubernetes_changes.h"
+#include "controller/systems/application/outlines.h"
 #include "controller/systems/application/read_application.h"
 #include "os/json.h"
 
@@ -54,20 +56,11 @@ const Kinds kNeedlessKinds = {"CronJob",        "Gateway",
                               "PodMonitor",     "PrometheusRule",
                               "ResourceQuota",  "Route",
                               "ServiceMonitor", "VerticalPodAutoscaler"};
-const Kinds kClusterKinds = {"APIService",
-                             "ClusterRole",
-                             "ClusterRoleBinding",
-                             "CustomResourceDefinition",
-                             "IngressClass",
-                             "MutatingWebhookConfiguration",
-                             "Namespace",
-                             "PersistentVolume",
-                             "PriorityClass",
-                             "StorageClass",
-                             "ValidatingWebhookConfiguration"};
-/// A copy cannot reach the API server, and has no machines of its own.
-const Kinds kDispensableKinds = {"ClusterRole", "ClusterRoleBinding", "DaemonSet",
-                                 "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"};
+const Kinds kClusterKinds = {"APIService",         "ClusterRole",
+                             "ClusterRoleBinding", "CustomResourceDefinition",
+                             "IngressClass",       "MutatingWebhookConfiguration",
+                             "PersistentVolume",   "PriorityClass",
+                             "StorageClass",       "ValidatingWebhookConfiguration"};
 const Kinds kPrivateVolumes = {"name",      "configMap", "downwardAPI",           "emptyDir",
                                "ephemeral", "image",     "persistentVolumeClaim", "projected",
                                "secret"};
@@ -107,13 +100,11 @@ json::value private_service(json::value service) {
   return service;
 }
 
-/// `port` is a number, or the name of one of the container's ports.
-std::uint16_t port_number(const json::value& container, const json::value& port) {
-  for (const json::value& named : os::list_at(container, "/ports")) {
-    if (port.is_string() && os::part_at(named, "/name") == port)
-      return static_cast<std::uint16_t>(os::number_at(named, "/containerPort"));
-  }
-  return static_cast<std::uint16_t>(os::number_at(port, ""));
+/// Whether an operator would start pods for this custom resource, as for a database.
+bool describes_pods(const json::value& object) {
+  return std::ranges::any_of(
+      std::array{"containers", "image", "instances", "replicas", "storage", "template", "version"},
+      [&](const char* key) { return os::object_at(object, "/spec").contains(key); });
 }
 
 class ObjectRules {
@@ -126,9 +117,9 @@ class ObjectRules {
     if (!source_.jobs.empty())
       return invalid_argument("`jobs` applies only to a compose file. On Kubernetes, each Job runs once");
     for (const std::string& name : source_.left_out) {
-      if (!is_upgrade_ && std::ranges::none_of(objects_, [&](const KubernetesObject& object) {
-            return is_named(object.body, name);
-          }))
+      if (!is_upgrade_ && !part_named(name) &&
+          std::ranges::none_of(objects_,
+                               [&](const KubernetesObject& object) { return is_named(object.body, name); }))
         return invalid_argument(
             fmt::format("`leave_out` in system.yaml has '{}', which is neither the name nor the "
                         "kind of an object",
@@ -137,6 +128,7 @@ class ObjectRules {
     for (const KubernetesObject& object : objects_) {
       if (is_wanted(object.body)) add(object);
     }
+    choose_entries();
     application_.refusal = refusal_text(refusals_);
     if (!needless_.empty())
       application_.notes.push_back(fmt::format("the copy has no {}", fmt::join(needless_, " and no ")));
@@ -146,6 +138,12 @@ class ObjectRules {
   }
 
  private:
+  /// What a workload would have to do without.
+  struct Obstacles {
+    std::set<std::string> parts;
+    bool serves_machine = false;
+  };
+
   static bool is_named(const json::value& object, const std::string& name) {
     return name == name_of(object) || name == kind_of(object) || name == os::text_at(object, "/kind") ||
            name == kind_of(object) + "/" + name_of(object);
@@ -174,33 +172,53 @@ class ObjectRules {
   void add(const KubernetesObject& object) {
     const std::string kind = kind_of(object.body);
     const std::string name_space = os::text_at(object.body, "/metadata/namespace");
-    if (kDispensableKinds.contains(kind)) application_.dispensable.insert(kind);
     if (kind.empty() || name_of(object.body).empty()) {
       refusals_.push_back(object.place_of("") +
                           ": this is not a Kubernetes object, which has a kind and a name");
     } else if (kNeedlessKinds.contains(kind)) {
-      needless_.insert(kind);
+      // A test is the same without what only watches it.
+      if (!kind.ends_with("Monitor") && kind != "PrometheusRule") needless_.insert(kind);
+    } else if (kind == "Namespace") {
+      return;  // The copy has its own.
     } else if (kClusterKinds.contains(kind)) {
       refuse(object, "kind", "belongs to the whole cluster");
+      application_.dispensable.insert(kind);
     } else if (!name_space.empty() && name_space != name_space_) {
       refuse(object, "metadata.namespace",
              fmt::format("is in the namespace {}, but a copy gets a fresh one", name_space));
+      if (!kWorkloadKinds.contains(kind)) application_.dispensable.insert(kind + "/" + name_of(object.body));
     } else if (kWorkloadKinds.contains(kind)) {
       add_workload(object);
     } else if (kSupportKinds.contains(kind)) {
-      check_claim(object, "spec");
       support_.push_back(kind == "Service" ? private_service(object.body) : object.body);
     } else {
       refuse(object, "kind",
              "is of a kind that Ordeal cannot confine. It starts Deployments, StatefulSets and Jobs");
+      // A copy has no machines of its own.
+      if (kind == "DaemonSet" || !describes_pods(object.body)) application_.dispensable.insert(kind);
     }
   }
 
-  void check_claim(const KubernetesObject& object, const std::string& path) {
-    for (const char* key : {"volumeName", "dataSource", "dataSourceRef"}) {
-      const std::string part = fmt::format("{}.{}", path, key);
-      if (find_in_yaml(object.yaml, part).found) refuse(object, part, "claims a volume that exists already");
+  void choose_entries() {
+    const std::vector<Assessment> all = assess_components(std::move(outlines_));
+    application_.entries = entries_among(all);
+    for (const auto& [workload, obstacles] : obstacles_) {
+      const std::string name = workload.substr(workload.find('/') + 1);
+      if (obstacles.serves_machine && can_do_without(all, name, true)) {
+        application_.dispensable.insert(workload);
+        continue;
+      }
+      for (const std::string& part : obstacles.parts) application_.dispensable.insert(name + ":" + part);
     }
+  }
+
+  /// `part`: what `leave_out` can name to remove the cause.
+  void refuse_power(const KubernetesObject& object, std::string_view path, const std::string& what,
+                    const std::string& part, bool serves_machine = false) {
+    refuse(object, path, what);
+    Obstacles& obstacles = obstacles_[kind_of(object.body) + "/" + name_of(object.body)];
+    obstacles.parts.insert(part);
+    obstacles.serves_machine = obstacles.serves_machine || serves_machine;
   }
 
   void add_workload(const KubernetesObject& object) {
@@ -239,66 +257,42 @@ class ObjectRules {
           fmt::format("the preStop of {} signals process 1, which in the copy is not its program. Test its "
                       "rollouts with --attach",
                       component.name));
-    find_port(pod, container, component);
+    if (!component.is_job) outlines_.push_back(outline_of_workload(object.body, objects_));
     check_pod(object, os::part_at(pod, "/spec"));
-    for (std::size_t i = 0; i < os::list_at(object.body, "/spec/volumeClaimTemplates").size(); ++i)
-      check_claim(object, fmt::format("spec.volumeClaimTemplates[{}].spec", i));
     application_.components.push_back(std::move(component));
-  }
-
-  void find_port(const json::value& pod, const json::value& container, Component& component) const {
-    for (const KubernetesObject& service : objects_) {
-      if (kind_of(service.body) != "Service" || !selects_pod(service.body, pod)) continue;
-      const json::value& target = os::part_at(service.body, "/spec/ports/0/targetPort");
-      if (component.port == 0)
-        component.port = port_number(
-            container, target.is_null() ? os::part_at(service.body, "/spec/ports/0/port") : target);
-      const std::string type = os::text_at(service.body, "/spec/type");
-      const std::string quoted = json::serialize(json::value(name_of(service.body)));
-      const auto leads_here = [&](const KubernetesObject& route) {
-        const std::string kind = kind_of(route.body);
-        return (kind == "Ingress" || kind.ends_with("Route")) &&
-               json::serialize(os::part_at(route.body, "/spec")).find(quoted) != std::string::npos;
-      };
-      component.is_published = component.is_published || type == "LoadBalancer" || type == "NodePort" ||
-                               std::ranges::any_of(objects_, leads_here);
-    }
-    for (const char* probe : {"/livenessProbe/httpGet", "/readinessProbe/httpGet"}) {
-      const json::value& get = os::part_at(container, probe);
-      if (get.is_null()) continue;
-      component.port = port_number(container, os::part_at(get, "/port"));
-      component.path = os::text_at(get, "/path");
-      if (!component.path.starts_with('/')) component.path.insert(0, "/");
-      component.uses_tls = os::text_at(get, "/scheme") == "HTTPS";
-    }
   }
 
   void check_pod(const KubernetesObject& object, const json::value& spec) {
     const std::string top = "spec.template.spec.";
     for (const std::string key : {"hostNetwork", "hostPID", "hostIPC"}) {
       if (os::flag_at(spec, "/" + key))
-        refuse(object, top + key, fmt::format("shares a namespace with its machine ({})", key));
+        refuse_power(object, top + key, fmt::format("shares a namespace with its machine ({})", key), key);
     }
     std::size_t index = 0;
     for (const json::value& volume : os::list_at(spec, "/volumes")) {
       const std::string path = fmt::format("{}volumes[{}]", top, index++);
       for (const auto& member : os::object_at(volume, "")) {
         if (!kPrivateVolumes.contains(std::string(member.key())))
-          refuse(object, path, fmt::format("mounts a volume of the type {}", std::string(member.key())));
+          refuse_power(object, path, fmt::format("mounts a volume of the type {}", std::string(member.key())),
+                       os::text_at(volume, "/name"),
+                       !why_not_copied(os::text_at(volume, "/hostPath/path")).empty());
       }
-      const std::string claim = os::text_at(volume, "/persistentVolumeClaim/claimName");
-      if (!claim.empty() && !has("PersistentVolumeClaim", claim))
-        refuse(object, path, "mounts the existing claim " + claim);
     }
     for (const std::string list : {"initContainers", "containers"}) {
       index = 0;
       for (const json::value& container : os::list_at(spec, "/" + list)) {
         const std::string path = fmt::format("{}{}[{}].securityContext", top, list, index++);
+        // An init container that has no files of the pod can only be there to tune the machine.
+        const bool tunes = list == "initContainers" && os::list_at(container, "/volumeMounts").empty();
+        const auto part = [&](const char* privilege) {
+          return tunes ? os::text_at(container, "/name") : privilege;
+        };
         if (os::flag_at(container, "/securityContext/privileged"))
-          refuse(object, path + ".privileged", "is privileged");
+          refuse_power(object, path + ".privileged", "is privileged", part("privileged"));
         for (const json::value& added : os::list_at(container, "/securityContext/capabilities/add")) {
           if (escapes_isolation(os::text_at(added, "")))
-            refuse(object, path + ".capabilities", "has the capability " + os::text_at(added, ""));
+            refuse_power(object, path + ".capabilities", "has the capability " + os::text_at(added, ""),
+                         part("capabilities"));
         }
       }
     }
@@ -334,6 +328,8 @@ class ObjectRules {
   std::string name_space_;
   bool is_upgrade_;
   std::vector<std::string> refusals_;
+  std::map<std::string, Obstacles> obstacles_;  ///< by KIND/NAME
+  std::vector<Outline> outlines_;
   std::set<std::string> needless_;
   std::set<std::pair<std::string, std::string>> missing_;
   json::array support_;
@@ -344,7 +340,12 @@ class ObjectRules {
 
 Result<Application> application_of_objects(const std::vector<KubernetesObject>& objects,
                                            const ApplicationSource& source, const Rendering& rendering) {
-  return ObjectRules(objects, source, rendering).apply();
+  std::vector<std::string> notes;
+  const Result<std::vector<KubernetesObject>> fitted = fit_objects_to_copy(objects, source, rendering, notes);
+  if (!fitted.ok()) return fitted.error();
+  Result<Application> application = ObjectRules(*fitted, source, rendering).apply();
+  if (application.ok()) application->notes.insert(application->notes.end(), notes.begin(), notes.end());
+  return application;
 }
 
 }  // namespace ordeal::env

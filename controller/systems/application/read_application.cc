@@ -1,6 +1,7 @@
 #include "controller/systems/application/read_application.h"
 
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/plan/system_kind.h"
 #include "controller/systems/application/compose_file.h"
@@ -57,6 +58,42 @@ Status check_components(Application& application) {
   return {};
 }
 
+/// Of `stand_ins` and `other_entries`.
+Status apply_choices(const ApplicationSource& source, Application& application) {
+  const auto find = [&](const char* key, const std::string& name) -> Result<Component*> {
+    std::vector<std::string_view> names;
+    for (Component& component : application.components) {
+      if (component.is_job) continue;
+      if (component.name == name) return &component;
+      names.emplace_back(component.name);
+    }
+    return invalid_argument(fmt::format("`{}` in system.yaml has '{}', but the components are {}{}", key,
+                                        terminal_text(name), fmt::join(names, ", "),
+                                        did_you_mean(name, names)));
+  };
+  for (const auto& [name, hosts] : source.stand_ins) {
+    const Result<Component*> component = find("stand_ins", name);
+    if (!component.ok()) return component.error();
+    (*component)->stands_in_for = hosts;
+  }
+  std::vector<Entry>& entries = application.entries;
+  application.has_guessed_entry = source.other_entries.has_value();
+  for (const std::string& word : source.other_entries.value_or(std::vector<std::string>())) {
+    const auto part = part_named(word);
+    const auto port = part ? to_number<std::uint16_t>(part->second) : std::nullopt;
+    if (!port)
+      return invalid_argument(fmt::format(
+          "`other_entries` in system.yaml has '{}'. Write a component and its port, as in web:8080",
+          terminal_text(word)));
+    const auto is_it = [&](const Entry& each) { return each.component == part->first && each.port == *port; };
+    // It may have been left out since `ordeal init` listed it.
+    if (std::ranges::none_of(entries, is_it) && find("other_entries", part->first).ok())
+      entries.push_back({part->first, *port});
+  }
+  std::erase_if(entries, [&](const Entry& entry) { return source.stand_ins.contains(entry.component); });
+  return {};
+}
+
 Result<Application> read_for(const ApplicationSource& source, const std::string& name,
                              const Rendering& rendering) {
   Result<Application> application = source.kind == ApplicationSource::Kind::kCompose
@@ -64,6 +101,7 @@ Result<Application> read_for(const ApplicationSource& source, const std::string&
                                         : read_kubernetes_application(source, name, rendering);
   if (!application.ok()) return application;
   if (Status fit = check_components(*application); !fit.ok()) return fit.error();
+  if (Status known = apply_choices(source, *application); !known.ok()) return known.error();
   application->environment = environment_of(source.kind);
   application->allowed = source.allowed;
   if (!source.left_out.empty())
@@ -101,7 +139,8 @@ Result<Application> read_application(ApplicationSource source, const std::string
   if (!found.ok()) return found.error();
   for (std::string& part : source.left_out) {
     std::error_code ignored;  // Ignored: the reader then refuses the name.
-    if (source.kind == ApplicationSource::Kind::kCompose && part.find('/') != std::string::npos)
+    if (source.kind == ApplicationSource::Kind::kCompose && part.find('/') != std::string::npos &&
+        !part_named(part))
       part = std::filesystem::weakly_canonical(std::filesystem::path(folder) / part, ignored);
   }
   Result<Application> application = read_for(source, name, {kExampleNamespace});
@@ -125,6 +164,24 @@ Result<std::string> run_tool(const BatchProgram& tool) {
   if (said.problem.empty()) return std::move(said.output);
   return invalid_argument(fmt::format("{} {}{}{}", tool.command.front(), said.problem,
                                       said.errors.empty() ? "" : ":\n", printable(said.errors)));
+}
+
+std::string why_not_copied(const std::filesystem::path& source) {
+  const std::string folder = (source / "").lexically_normal();
+  std::error_code ignored;  // Ignored: what is missing becomes an empty folder, as it does in Docker.
+  if (source.extension() == ".sock" || std::filesystem::is_socket(source, ignored))
+    return "a socket of this machine";
+  const auto is_below = [&](const char* top) { return folder.starts_with(top); };
+  const bool is_machines =
+      folder == "/" || folder == "/run/" || folder == "/var/run/" ||
+      std::ranges::any_of(std::array{"/proc/", "/sys/", "/dev/", "/var/lib/docker/"}, is_below);
+  return is_machines && source != "/dev/null" ? "a part of this machine itself" : "";
+}
+
+std::optional<std::pair<std::string, std::string>> part_named(const std::string& word) {
+  const std::size_t colon = word.find(':');
+  if (colon == std::string::npos || !is_component_name(word.substr(0, colon))) return std::nullopt;
+  return std::pair(word.substr(0, colon), word.substr(colon + 1));
 }
 
 bool escapes_isolation(std::string capability) {

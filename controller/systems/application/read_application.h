@@ -6,7 +6,10 @@
 #include "controller/systems/external/batch_program.h"
 #include "controller/systems/external/description.h"
 
+#include <filesystem>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace ordeal::env {
@@ -25,6 +28,12 @@ inline constexpr const char* kExampleNamespace = "ordeal-00000000";
 
 /// The standard output of such a tool. kInvalidArgument quotes its complaint.
 [[nodiscard]] Result<std::string> run_tool(const BatchProgram& tool);
+
+/// Why a copy of this file or folder of the machine cannot replace it. Empty: it can.
+[[nodiscard]] std::string why_not_copied(const std::filesystem::path& source);
+
+/// Splits a word such as "db:cap_add" into the component and its part. None: it has another form.
+[[nodiscard]] std::optional<std::pair<std::string, std::string>> part_named(const std::string& word);
 
 /// Whether a container with this capability could change the machine, or its own confinement.
 [[nodiscard]] bool escapes_isolation(std::string capability);

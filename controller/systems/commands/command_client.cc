@@ -111,7 +111,7 @@ class CommandClient {
     const CommandShell shell(settings_, request);
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
-    if (f == kWriteCommand) return outcome_of(shell.run(f, detail_text(request, "value"), deadline));
+    if (f == kWriteCommand) return write(shell, detail_text(request, "value"), deadline);
     if (f == kTryRead) {
       const Result<CommandResult> tried = read_absent(shell, request.member("value"), deadline);
       return outcome_of(tried.ok() ? "" : tried.error().message);
@@ -128,22 +128,51 @@ class CommandClient {
   }
 
  private:
+  [[nodiscard]] Result<http_system::Settings> http_settings() const {
+    std::vector<std::string> options = {"verify=no"};
+    for (const auto& [name, value] : settings_.options) options.push_back(fmt::format("{}={}", name, value));
+    return http_system::parse_settings(options, "");
+  }
+
+  /// Some servers answer every request with the status 200 while they start. But the usual reply to a write
+  /// may say that a job is starting. Until another reply has ruled that out, the server's root must say it
+  /// too.
+  [[nodiscard]] bool met_starting_page(const CommandShell& shell, const CommandResult& write) {
+    if (!write.ok()) return false;
+    const bool says_so = http_system::says_starting(write.batch.output);
+    const Result<http_system::Settings> http = http_settings();
+    starting_is_unusual_ = starting_is_unusual_ || !says_so ||
+                           (http.ok() && http_system::root_says_starting(*http, shell.address()));
+    return says_so && starting_is_unusual_;
+  }
+
+  [[nodiscard]] Value::Map write(const CommandShell& shell, const std::string& mark, MonotonicTime deadline) {
+    const CommandResult result = shell.run(kWriteCommand, mark, deadline);
+    Value::Map answer = outcome_of(result);
+    if (met_starting_page(shell, result)) {
+      answer["type"] = "info";
+      answer["error"] = "the page says that the server is starting";
+    }
+    return answer;
+  }
+
   /// As the HTTP check does if the system has a `path`, and otherwise by a connection alone.
   [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) const {
     if (!settings_.options.contains("path"))
       return connect_to(CommandShell(settings_, request).address(), settings_.options.at("port"),
                         deadline - os::monotonic_now());
-    std::vector<std::string> options = {"verify=no"};
-    for (const auto& [name, value] : settings_.options) options.push_back(fmt::format("{}={}", name, value));
     Value get = request;
     set_detail(get, "f", http_system::kGetNode);
-    return detail_text(http_system::Client(http_system::parse_settings(options, "")).answer(get), "error");
+    return detail_text(http_system::Client(http_settings()).answer(get), "error");
   }
 
   /// kInvalidArgument: trying again will not help.
   [[nodiscard]] Status try_command(const CommandShell& shell, const std::string& name, MonotonicTime end) {
     const CommandResult result =
         shell.run(name, "", name == "read" ? std::min(end, os::monotonic_now() + kReadTimeout) : end);
+    if (name == kWriteCommand && met_starting_page(shell, result))
+      return Error{ErrorCode::kUnavailable,
+                   fmt::format("`{}` got a page that says that the server is starting", name)};
     // Without its output, which is often a token.
     if (name == "setup") set_up_calls_ = {Value::Map{{"command", result.command}}};
     // The history has no reads, so the steps of an export get this one as a function.
@@ -324,6 +353,7 @@ class CommandClient {
   std::string setup_error_;
   Value::List set_up_calls_;
   Value read_call_;
+  bool starting_is_unusual_ = false;  ///< in the reply to a write
 };
 
 }  // namespace

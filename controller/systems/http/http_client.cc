@@ -4,6 +4,7 @@
 #include "common/byte_text.h"
 #include "common/check.h"
 #include "common/text_parts.h"
+#include "common/user_text.h"
 #include "os/certificates.h"
 #include "os/clocks.h"
 
@@ -12,6 +13,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
+#include <cctype>
 #include <cstring>
 #include <memory>
 #include <set>
@@ -125,6 +128,8 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
                                                                           : "path and status"};
   if (body.find(settings.text) == std::string::npos)
     return Failure{"the response lacks the expected text", "path and text"};
+  if (settings.text.empty() && says_starting(body))
+    return Failure{"the page says that it is starting", "path and text"};
   return std::nullopt;
 }
 
@@ -155,6 +160,42 @@ bool shows_service(const Settings& settings, long status) {
 }
 
 }  // namespace
+
+bool says_starting(const std::string& page) {
+  constexpr std::size_t kWordsMax = 40;
+  const std::string lower = ascii_lower(page);
+  std::string shown;
+  for (std::size_t at = 0; at < lower.size(); ++at) {
+    const std::string_view rest = std::string_view(lower).substr(at);
+    const char* end = rest.starts_with("<script")  ? "</script"
+                      : rest.starts_with("<style") ? "</style"
+                                                   : nullptr;
+    if (end != nullptr) at = lower.find(end, at);
+    if (rest.starts_with('<')) at = lower.find('>', at);
+    if (at == std::string::npos) break;
+    shown += std::isalpha(static_cast<unsigned char>(lower[at])) != 0 ? lower[at] : ' ';
+  }
+  const std::vector<std::string_view> words = split_at(shown, " ");
+  const std::string text = fmt::format(" {} ", fmt::join(words, " "));
+  const auto has = [&](const char* phrase) {
+    return text.find(fmt::format(" {} ", phrase)) != std::string::npos;
+  };
+  return words.size() <= 3
+             ? has("starting")
+             : words.size() <= kWordsMax &&
+                   std::ranges::any_of(std::array{"is starting", "still starting", "starting up",
+                                                  "is booting", "warming up", "is initializing"},
+                                       has);
+}
+
+bool root_says_starting(Settings settings, const std::string& address) {
+  settings.path = "/";
+  long status = 0;
+  std::string body;
+  const std::optional<Failure> failure =
+      get(settings, destination_of_node(settings, "", address), seconds(1), status, body);
+  return failure && says_starting(body);
+}
 
 Value::Map Client::answer(const Value& request) {
   if (!settings_.ok()) return fatal_with(settings_.error().message);
@@ -212,10 +253,13 @@ Value::Map Client::set_up(const Value& request) {
       fmt::format("GET {} gets HTTP status {}", settings_->path, fmt::join(statuses, " and "));
   if (std::ranges::none_of(statuses, [&](long status) { return shows_service(*settings_, status); }))
     return refuse_error_pages(seen);
-  const char* next_step = *statuses.begin() / 100 == 3
-                              ? "Redirects are not followed. If this one leads to an installer or a login, "
-                                "the run tests little, so choose another page with --set path"
-                              : "To check data too, add a `write` command (docs/guides/your-application.md)";
+  const char* next_step =
+      *statuses.begin() / 100 == 3
+          ? "Redirects are not followed. If this one leads to an installer or a login, "
+            "the run tests little, so choose another page with --set path"
+      : *statuses.begin() >= 400
+          ? "An error page tests little, so choose another with --set path, or add a `write` command"
+          : "To check data too, add a `write` command (docs/guides/your-application.md)";
   return {{"type", "ok"}, {"note", fmt::format("{}. {}", seen, next_step)}};
 }
 

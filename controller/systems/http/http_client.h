@@ -8,9 +8,15 @@
 #include "controller/systems/http/http_settings.h"
 
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace ordeal::http_system {
+
+/// Whether the page says little more than that its server is starting.
+[[nodiscard]] bool says_starting(const std::string& page);
+/// The same for the page that the server at this address has at its root.
+[[nodiscard]] bool root_says_starting(Settings settings, const std::string& address);
 
 class Client {
  public:

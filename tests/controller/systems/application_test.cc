@@ -67,32 +67,33 @@ TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {
   const Component& web = shop.components.back();
   EXPECT_EQ(web.restart, RestartPolicy::kOnFailure);
   EXPECT_EQ(web.grace, seconds(20));
-  EXPECT_EQ(web.port, 81);
-  EXPECT_EQ(web.path, "/up");
+  EXPECT_EQ(shop.entries.front().port, 81);
+  EXPECT_EQ(shop.entries.front().path, "/up");
 }
 
-TEST(ComposeFile, TheServedPortIsNotOneOfUdp) {
-  const Application dns =
-      of_services(R"("dns": {"image": "d", "ports": [{"target": 53, "protocol": "udp"}, {"target": 8081}]})");
-  EXPECT_EQ(dns.components.front().port, 8081);
+TEST(ComposeFile, OnlyAStatedWeakerPolicyMeansThatAServiceEnds) {
+  const Application shop =
+      of_services(R"("a": {"restart": "always"}, "b": {"restart": "on-failure"}, "c": {})");
+  EXPECT_FALSE(shop.components[0].may_finish);
+  EXPECT_TRUE(shop.components[1].may_finish);
+  EXPECT_FALSE(shop.components[2].may_finish);
 }
 
 TEST(ComposeFile, NamesEachKeyThatItLeavesOut) {
   const Application shop = of_services(R"(
       "a": {"build": {"context": ".", "ssh": ["default"]}, "network_mode": "none", "of_tomorrow": 1},
-      "b": {"depends_on": {"a": {"required": false}}, "volumes": [{"type": "tmpfs", "consistency": "x"}]},
+      "b": {"depends_on": {"a": {"required": false}}, "volumes": [{"type": "tmpfs", "of_tomorrow": "x"}]},
       "c": {"depends_on": {"a": {"required": true}}, "tty": false, "dns": [], "deploy": {"placement": {}},
-            "networks": {"default": null}, "environment": {"dns": "x"}, "x-own": 1})");
+            "networks": {"default": null}, "environment": {"dns": "x"}, "x-own": 1,
+            "labels": {"a": "b"}, "ports": [{"target": 80}], "logging": {"driver": "none"}})");
   EXPECT_THAT(shop.notes, ElementsAre("a runs without `build.ssh`, `network_mode`, `of_tomorrow`",
-                                      "b runs without `depends_on.*.required`, `volumes.consistency`"));
+                                      "b runs without `depends_on.*.required`, `volumes.of_tomorrow`"));
 }
 
 TEST(ComposeFile, RefusesWhatCannotBeIsolated) {
   const auto mount = [](const std::string& type, const std::string& source) {
     return R"("volumes": [{"type": ")" + type + R"(", "target": "/x", "source": ")" + source + R"("}])";
   };
-  const std::string volumes =
-      R"(, "volumes": {"old": {"external": true}, "nfs": {"driver_opts": {"o": "x"}}})";
   for (const auto& [member, reason] : std::vector<std::pair<std::string, std::string>>{
            {R"("privileged": true)", "is privileged"},
            {R"("devices": [{"source": "/dev/kvm"}])", "uses devices"},
@@ -100,29 +101,93 @@ TEST(ComposeFile, RefusesWhatCannotBeIsolated) {
            {R"("pid": "host")", "pid: host"},
            {R"("cap_add": ["CAP_NET_ADMIN"])", "has the capability"},
            {mount("bind", "/var/run/docker.sock"), "a socket"},
-           {mount("bind", "/"), "a part of this machine"},
-           {mount("volume", "old"), "external volume"},
-           {mount("volume", "nfs"), "driver options"}})
-    EXPECT_THAT(of_services(R"("a": {"image": "a", )" + member + "}", volumes).refusal, HasSubstr(reason));
+           {mount("bind", "/"), "a part of this machine"}})
+    EXPECT_THAT(of_services(R"("a": {"image": "a", )" + member + "}").refusal, HasSubstr(reason));
   EXPECT_EQ(
       of_services(R"("a": {"image": "a", "privileged": false, )" + mount("bind", "/srv/a") + "}").refusal,
       "");
 }
 
-TEST(ComposeFile, OnlyAnUnneededToolOfTheMachineIsDispensable) {
-  const Application all = of_services(
-      R"("monitor": {"image": "m", "privileged": true}, "vpn": {"image": "v", "privileged": true},
-         "web": {"image": "w", "depends_on": {"vpn": {"condition": "service_started"}}},
-         "db": {"image": "d", "volumes": [{"type": "volume", "source": "old", "target": "/x"}]})",
+TEST(ComposeFile, ReplacesWhatAFreshPrivateThingCanDo) {
+  const Application copy = of_services(
+      R"("a": {"image": "a", "volumes": [{"type": "volume", "source": "old", "target": "/x"},
+                                         {"type": "bind", "source": "/dev/shm", "target": "/dev/shm"}]})",
       R"(, "volumes": {"old": {"external": true}})");
-  EXPECT_THAT(all.dispensable, ElementsAre("monitor"));
+  EXPECT_EQ(copy.refusal, "");
+  EXPECT_THAT(copy.components[0].spec, Not(HasSubstr("/dev/shm")));
+  EXPECT_THAT(copy.notes, ElementsAre(HasSubstr("/dev/shm of its own"), HasSubstr("external volume old")));
+}
+
+TEST(ComposeFile, ANeededServiceLosesOnlyItsPowerOverTheMachine) {
+  const std::string socket = R"("volumes": [{"type": "bind", "source": "/e.sock", "target": "/e.sock"}])";
+  const std::string model =
+      R"({"services": {"db": {"cap_add": ["CHOWN", "NET_ADMIN"]}, "spy": {"privileged": true},
+      "proxy": {"ports": [{"target": 80}], )" +
+      socket + R"(},
+      "web": {"depends_on": {"db": {}, "proxy": {}}, "pid": "host", )" +
+      socket + "}}}";
+  ApplicationSource source{ApplicationSource::Kind::kCompose, {"/absent/compose.yaml"}};
+  const std::set<std::string> dispensable = parse_compose_model(model, source).value().dispensable;
+  EXPECT_THAT(dispensable, ElementsAre("db:cap_add", "proxy", "spy", "web:/e.sock", "web:pid"));
+  source.left_out.assign(dispensable.begin(), dispensable.end());
+  const Application copy = parse_compose_model(model, source).value();
+  EXPECT_EQ(copy.refusal, "");
+  EXPECT_EQ(copy.components[0].spec, R"({"cap_add":["CHOWN"]})");
+  for (const char* gone : {"e.sock", "pid"}) EXPECT_THAT(copy.components[1].spec, Not(HasSubstr(gone)));
+  source.left_out = {"web:pdi"};
+  EXPECT_THAT(parse_compose_model(model, source).error().message, HasSubstr("not a key or a mount"));
+}
+
+TEST(Manifests, OneFixedNamespaceBecomesTheCopys) {
+  const std::string objects =
+      "kind: Namespace\nmetadata: {name: shop}\n---\nkind: Service\nmetadata: {name: db, namespace: "
+      "shop}\n---\n"
+      "kind: Secret\nmetadata: {name: key, namespace: shop}\ndata: {host: ZGIuc2hvcA==}\n---\n"
+      "kind: Deployment\nmetadata: {name: web, namespace: shop}\nspec: {template: {spec: {containers: "
+      "[{image: web,\n"
+      "  args: ['db.shop:1', db-0.db.shop.svc, my.shop, db.shop.example.com, shop]}]}}}\n";
+  const Application copy = of_manifests(objects);
+  EXPECT_EQ(copy.refusal, "");
+  EXPECT_THAT(copy.shared, Not(HasSubstr("shop")));
+  EXPECT_THAT(copy.shared, HasSubstr("ZGIuY29weQ=="));
+  EXPECT_THAT(copy.components.at(0).spec,
+              HasSubstr(R"(["db.copy:1","db-0.db.copy.svc","my.shop","db.shop.example.com","shop"])"));
+  EXPECT_THAT(of_manifests(objects + "---\nkind: Job\nmetadata: {name: a, namespace: other}\n").refusal,
+              HasSubstr("is in the namespace"));
+}
+
+TEST(Manifests, ExistingStorageBecomesFreshClaims) {
+  const Application copy = of_manifests(deployment_with("volumes: [{name: a, hostPath: {path: /srv}}, {name: "
+                                                        "b, persistentVolumeClaim: {claimName: old}}]") +
+                                        "---\nkind: PersistentVolumeClaim\nmetadata: {name: bound}\nspec: "
+                                        "{volumeName: live, storageClassName: nfs}\n");
+  EXPECT_EQ(copy.refusal, "");
+  for (const char* gone : {"hostPath", "live", "nfs"})
+    EXPECT_THAT(copy.shared + copy.components.at(0).spec, Not(HasSubstr(gone)));
+  EXPECT_THAT(copy.shared, HasSubstr(R"("name":"old")"));
+  EXPECT_THAT(copy.notes, ::testing::SizeIs(3));
+}
+
+TEST(Manifests, CanDoWithoutWhatServesTheMachineOrTheCluster) {
+  const std::string objects =
+      deployment_with("initContainers: [{name: tune, securityContext: {privileged: true}}]") +
+      "---\nkind: CustomResourceDefinition\nmetadata: {name: a}\n---\nkind: Certificate\nmetadata: {name: "
+      "a}\n";
+  const std::set<std::string> dispensable = of_manifests(objects).dispensable;
+  EXPECT_THAT(dispensable, ElementsAre("Certificate", "CustomResourceDefinition", "web:tune"));
+  const Application copy = of_manifests(objects, {dispensable.begin(), dispensable.end()});
+  EXPECT_EQ(copy.refusal, "");
+  EXPECT_THAT(copy.components.at(0).spec, Not(HasSubstr("privileged")));
+  EXPECT_THAT(
+      of_manifests(deployment_with("") + "---\nkind: Database\nmetadata: {name: a}\nspec: {instances: 3}\n")
+          .dispensable,
+      ::testing::IsEmpty());
 }
 
 TEST(Manifests, RefuseWithTheLine) {
   for (const auto& [pod, reason] : std::vector<std::pair<std::string, std::string>>{
            {"hostNetwork: true", "shares a namespace"},
-           {"volumes: [{name: a, hostPath: {path: /srv}}]", "mounts a volume of the type hostPath"},
-           {"volumes: [{name: a, persistentVolumeClaim: {claimName: old}}]", "mounts the existing claim old"},
+           {"volumes: [{name: a, hostPath: {path: /proc}}]", "mounts a volume of the type hostPath"},
            {"volumes: [{name: a, secret: {secretName: key}}]", "needs the Secret key"},
            {"initContainers: [{name: a, securityContext: {privileged: true}}]", "is privileged"}})
     EXPECT_THAT(of_manifests(deployment_with(pod)).refusal,
@@ -215,6 +280,36 @@ TEST(Components, RandomFaultsFollowTheDependencies) {
     cards.push_back(card.fault + " " + card.role + ">" + card.to + (card.reject ? " reject" : ""));
   EXPECT_THAT(cards, ElementsAre("partition web>db", "partition web>db reject", "packets web>db", "kill db>",
                                  "kill web>"));
+}
+
+TEST(StandIn, MeetsNoKillAndStatusesOnlyOverPlainHttp) {
+  Plan plan;
+  plan.nodes = 3;
+  plan.system.node_names = {"bank-1", "mail-1", "web-1"};
+  plan.system.roles = {{"web", {NodeId(3)}}};
+  RandomFaults& random = plan.random_faults.emplace();
+  random.kinds = {"kill", "request"};
+  random.targets = {"one"};
+  std::vector<std::string> cards;
+  for (FaultRequest& card :
+       deck_of(plan, roles_in_use(plan), {{"web", "bank"}, {"web", "bank:80"}, {"web", "mail"}}))
+    cards.push_back(card.shape + " " + card.role + ">" + card.to + " " +
+                    std::to_string(card.figures["status"]));
+  EXPECT_THAT(cards,
+              ElementsAre(" web> 0", "lose-reply web>bank 0", "lose-reply web>mail 0", "delay web>bank 0",
+                          "status web>bank:80 429", "status web>bank:80 503", "delay web>mail 0"));
+}
+
+TEST(StandIn, IsRefusedWithTheReason) {
+  for (const auto& [value, reason] :
+       std::vector<std::pair<std::string, std::string>>{{"[web]", "is an entry too"},
+                                                        {"{mail: 'a.test:25'}", "without a port"},
+                                                        {"{a: a.test, b: a.test}", "stand-in already"}})
+    EXPECT_THAT(
+        parse_system("version: 1\nname: a\ncompose: a\nentry: web\nstand_ins: " + value, "system.yaml")
+            .error()
+            .message,
+        HasSubstr(reason));
 }
 
 }  // namespace

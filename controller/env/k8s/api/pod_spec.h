@@ -8,6 +8,10 @@
 
 namespace ordeal::env {
 
+/// A member that the reader adds to a workload: for each outside host, the Service of its stand-in. The
+/// installer turns it into `hostAliases`, because only the cluster knows the addresses of Services.
+inline constexpr const char* kStandInServices = "x-stand-ins";
+
 /// A container or a native sidecar of the pod. Null if it has none of this name.
 [[nodiscard]] inline const boost::json::value& find_container(const boost::json::value& pod,
                                                               const std::string& name) {

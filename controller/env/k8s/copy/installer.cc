@@ -42,6 +42,20 @@ bool has_failed_container(const json::value& pods) {
   });
 }
 
+/// A hook that runs before the Services exist gets no aliases.
+void add_host_aliases(json::value& workload, const std::map<std::string, json::value>& services) {
+  const json::object wanted = os::object_at(workload, fmt::format("/{}", kStandInServices));
+  workload.as_object().erase(kStandInServices);
+  for (const auto& host : wanted) {
+    const auto service = services.find(text_at(host.value(), ""));
+    if (service == services.end()) continue;
+    json::value& aliases = workload.at_pointer("/spec/template/spec").as_object()["hostAliases"];
+    if (!aliases.is_array()) aliases.emplace_array();
+    aliases.as_array().push_back(json::object{{"ip", text_at(service->second, "/spec/clusterIP")},
+                                              {"hostnames", json::array{host.key()}}});
+  }
+}
+
 }  // namespace
 
 std::vector<json::value> objects_at(std::vector<json::value> objects, std::string_view event) {
@@ -110,6 +124,7 @@ Async<Status> Installer::put_ordinary(ApiWaiter& api, std::vector<json::value> o
 }
 
 Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object) {
+  add_host_aliases(object, services_);
   json::object& metadata = object.at("metadata").as_object();
   for (const char* key : {"namespace", "ownerReferences", "resourceVersion", "uid", "finalizers"})
     metadata.erase(key);
