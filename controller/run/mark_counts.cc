@@ -320,6 +320,9 @@ class MarkCounts final : public CommandWatch {
       if (stated.empty() && !differences_.is_soft(place)) right[place] = count;
       if (stated.empty() && kind == kLenientPlace) lenient.insert(place);
     }
+    // Only a stand-in's `read` is soft. If it is the one trace of a write, a missing mark is a lost write.
+    const bool has_only_stand_in = right.empty() && soft.contains(kReadPlace);
+    if (has_only_stand_in) right.insert(soft.extract(kReadPlace));
     if (right.empty())
       return give_up(
           "no-footprint",
@@ -327,6 +330,7 @@ class MarkCounts final : public CommandWatch {
                       "add `{}` to `commands`",
                       footprint_text(common), footprint_line(common)));
     if (lenient.size() == right.size()) lenient.clear();
+    if (has_only_stand_in) lenient = {kReadPlace};
     differences_.learn(right, lenient, at(wait_->counted) - kBaselineStill);
     Value::Map line{{"places", Value::Map(right.begin(), right.end())}};
     if (!stated.empty()) line["stated"] = true;
@@ -336,9 +340,10 @@ class MarkCounts final : public CommandWatch {
     for (const auto& [place, count] : soft) names.emplace_back(place);
     if (!soft.empty()) line[kSoftPlace] = std::move(names);
     append(kRightFootprint, std::move(line), now, output);
-    output.notes.push_back(
-        fmt::format("footprint: each write leaves {}{}", footprint_text(right),
-                    soft.empty() ? "" : ". Also " + footprint_text(soft) + ", which may be a cache"));
+    const char* doubt =
+        soft.contains(kReadPlace) ? ", where other counts only differ" : ", which may be a cache";
+    output.notes.push_back(fmt::format("footprint: each write leaves {}{}", footprint_text(right),
+                                       soft.empty() ? "" : ". Also " + footprint_text(soft) + doubt));
     stage_ = Stage::kLoad;
     wait_.reset();
   }

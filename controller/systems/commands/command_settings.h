@@ -35,6 +35,7 @@ struct Settings {
   bool atomic = false;
   /// A wrong count in these places only differs, unless `footprint` names them.
   std::vector<std::string> soft_places;
+  std::vector<std::string> stand_ins;     ///< their stores are not the application's data
   std::vector<std::string> with_volumes;  ///< the components that have one to write to
 
   std::string folder;                            ///< in which the commands work
@@ -66,6 +67,7 @@ inline void json_fields(JsonFields& json, Settings& settings) {
   json.field("footprint", settings.footprint);
   json.field("values", settings.values);
   json.field("soft_places", settings.soft_places);
+  json.field("stand_ins", settings.stand_ins);
   json.field("with_volumes", settings.with_volumes);
   json.field("ignore", settings.ignore);
   json.field("atomic", settings.atomic);

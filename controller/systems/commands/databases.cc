@@ -53,6 +53,11 @@ void keep_findings(const std::vector<Table>& old, std::vector<Table>& tables) {
   }
 }
 
+bool may_hold_data(const Settings& settings, const Container& container) {
+  return !is_ignored(settings, container.component) &&
+         std::ranges::count(settings.stand_ins, container.component) == 0;
+}
+
 }  // namespace
 
 Status Databases::add_source(const Database& database, bool is_required, const Settings& settings) {
@@ -183,7 +188,7 @@ Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
   unread_.clear();
   const std::vector<Source> before_survey = std::exchange(sources_, {});
   for (const Container& container : settings.containers) {
-    if (is_ignored(settings, container.component)) continue;
+    if (!may_hold_data(settings, container)) continue;
     if (Status status = survey_container(container, settings); !status.ok()) return status;
   }
   if (Status whole = check_replicas(settings); !whole.ok()) return whole;
@@ -315,7 +320,7 @@ void Databases::list_unread(const Settings& settings, const Unread& failed, Foun
   all.insert(failed.begin(), failed.end());
   std::set<std::string> silent;
   for (const Container& container : settings.containers) {
-    if (!is_ignored(settings, container.component)) silent.insert(container.component);
+    if (may_hold_data(settings, container)) silent.insert(container.component);
   }
   for (const Source& source : sources_) {
     silent.erase(source.database.container.component);

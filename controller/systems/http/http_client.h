@@ -8,6 +8,7 @@
 #include "controller/systems/http/http_settings.h"
 
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace ordeal::http_system {
@@ -16,6 +17,11 @@ namespace ordeal::http_system {
 /// `status` is set if a whole response came.
 [[nodiscard]] std::string get_with(void* easy, const Settings& settings, const std::string& address,
                                    Duration timeout, long& status);
+
+/// Whether the page says little more than that its server is starting.
+[[nodiscard]] bool says_starting(const std::string& page);
+/// The same for the page that the server at this address has at its root.
+[[nodiscard]] bool root_says_starting(Settings settings, const std::string& address);
 
 class Client {
  public:
