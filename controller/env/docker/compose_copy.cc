@@ -127,10 +127,9 @@ class ComposeCopy final : public Cluster {
   }
 
   [[nodiscard]] std::vector<std::string> shell_command(NodeId node) const override {
-    constexpr std::size_t kShortId = 12;
+    const std::string short_id = members_.at(node.value() - 1).container.substr(0, 12);
     std::vector<std::string> words = docker_command(engine_);
-    words.insert(words.end(),
-                 {"exec", "-it", members_.at(node.value() - 1).container.substr(0, kShortId), "sh"});
+    words.insert(words.end(), {"exec", "-it", short_id, "sh"});
     return words;
   }
 

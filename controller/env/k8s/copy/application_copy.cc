@@ -105,7 +105,6 @@ class ApplicationCopy final : public SupervisedPods {
     co_return Nothing();
   }
 
-  /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
   [[nodiscard]] std::vector<std::string> shell_command(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
     std::vector<std::string> words = {"kubectl",
@@ -114,11 +113,12 @@ class ApplicationCopy final : public SupervisedPods {
                                       member.pod,
                                       "--container=" + member.container,
                                       "--namespace=" + api_.access().name_space};
-    std::ranges::copy(cluster_flags("--context="), std::back_inserter(words));
+    std::ranges::copy(cluster_flags(api_.access(), settings_, "--context="), std::back_inserter(words));
     words.insert(words.end(), {"--", "sh"});
     return words;
   }
 
+  /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
   [[nodiscard]] std::vector<std::string> exec_prefix(NodeId node) const override {
     const Member& member = members_.at(node.value() - 1);
     if (api_.access().in_pod) {
