@@ -424,7 +424,12 @@ class ChangeJudge {
       if ((shapes.size() == 1 || cause.is_certain) && std::ranges::count(hints, cause.hint) == 0)
         hints.push_back(cause.hint);
     }
-    if (witness.stuck.empty()) witness.stuck = {beginning_of(change)};
+    if (witness.stuck.empty()) {
+      // The history lacks the requests through the Services.
+      witness.stuck = {beginning_of(change)};
+      witness.stuck.front().text += fmt::format(", and lost the first at {:.1f}s",
+                                                (change.asked + requests.lost.front().ended).seconds());
+    }
     add_explained(std::move(witness), causes.facts_beside(requests.lost), std::move(hints), finding_);
   }
 

@@ -173,7 +173,7 @@ TEST(PlannedChange, SaysWhichLoadLostARequestAndWhatThePlatformReported) {
   EXPECT_THAT(
       losing_at(6400, {stop_of_pod(6500, true)}, /*cut=*/true).verdict(),
       HasSubstr(
-          "lost 4 of 400 requests on kept connections through the Service (it broke). Events: at 3.0s, pod a "
+          "lost 4 of 400 requests on kept connections through the Service (it broke). Events: at 3.2s, pod a "
           "stopped. Hint: the usual cause is a server that exits with open requests"));
   Rollout late;
   late.facts.sent_new = 10;
