@@ -244,6 +244,8 @@ void PodCluster::note_end(Member& member, const Pod& pod, const std::string& con
   const std::string code = node.end_reason == kEndNotKept
                                ? "an unknown exit code"
                                : os::exit_code_text(static_cast<int>(node.exit_code));
+  // Such a container has no log, so the runtime's message is all that explains its end.
+  if (node.end_reason == "StartError") stopped = printable(node.waiting);
   const std::string how = fmt::format("{} ({})", code, stopped.empty() ? node.end_reason : stopped);
   const std::string log = log_of(member, container == member.container ? "node" : "node-" + container);
   deaths_.push_back({member.node, fmt::format("container {} of {} ended with {}", container, member.pod, how),

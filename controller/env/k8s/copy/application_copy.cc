@@ -1,5 +1,6 @@
 #include "controller/env/k8s/copy/application_copy.h"
 
+#include "common/byte_text.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/api/pod_exec.h"
 #include "controller/env/k8s/api/pod_spec.h"
@@ -320,6 +321,12 @@ class ApplicationCopy final : public SupervisedPods {
                         "its `command`; {}",
                         options_.name_of(member.node), log_end(member, "node")));
     }
+    // It may only be waiting for another component, so the wait goes on.
+    const std::string loop =
+        has_told_loop_ ? "" : restart_loop_text(restarts_, options_.node_names, options_.log_directory);
+    if (!loop.empty())
+      std::fprintf(stderr, "waiting for the application to start%s\n", printable(loop).c_str());
+    has_told_loop_ = has_told_loop_ || !loop.empty();
     return obstacles_.look(*watch_);
   }
 
@@ -407,6 +414,7 @@ class ApplicationCopy final : public SupervisedPods {
   Duration probe_time_;
   ObstacleWatch obstacles_{api_, kAnyOwner,
                            [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
+  bool has_told_loop_ = false;
   bool made_ = false;
 };
 

@@ -59,6 +59,12 @@ bool mentions(std::string_view refusal, std::string_view words) {
   return refusal.find(words) != std::string_view::npos;
 }
 
+/// In the pods of a copy, the names of Ordeal's own containers have a prefix.
+bool is_of_application(const Pod& pod, const std::string& container) {
+  const auto is_own = [](const auto& each) { return each.first.starts_with("ordeal-"); };
+  return !container.starts_with("ordeal-") && std::ranges::any_of(pod.containers, is_own);
+}
+
 Obstacle obstacle_from(std::string_view what, std::string_view refusal) {
   const bool lasting = std::any_of(kKnownRefusals.begin(), kKnownRefusals.end(), [&](const auto& known) {
     return known.lasting && mentions(refusal, known.words);
@@ -92,8 +98,7 @@ std::optional<Obstacle> obstacle_of(const Pod& pod, const std::set<std::string>&
     if (container.failed_pull() && (pulled.ok() || proven.contains(name)))
       return Obstacle{
           fmt::format("machine {} could not pull an image, and tries again", printable(pod.machine))};
-    if (container.end_reason == "StartError" && !container.running &&
-        pod.containers.contains("ordeal-agent") && !name.starts_with("ordeal-"))
+    if (container.waiting.starts_with("StartError") && is_of_application(pod, name))
       return Obstacle{printable(pod.hindrance(name)) + "\nCheck its image and its `command`.", true};
     if (!pulled.ok()) return Obstacle{printable(pulled.error().message), true};
     if (container.waiting.starts_with("CreateContainer"))
