@@ -13,12 +13,16 @@ image_of() {
   rm image.tar
   touch "$lab/image-$1"
 }
+# The lab has no network, so this comes before it.
+install_servers() (
+  source "$tests/../../cmake/packages.sh"
+  ordeal_install_idle nginx nodejs python3-grpcio python3-pkg-resources sqlite3
+)
 server_images() {
   local modules=/usr/lib/python3/dist-packages parts
-  (source "$tests/../../cmake/packages.sh" && ordeal_install_idle nginx-light nodejs python3-grpcio python3-pkg-resources sqlite3)
   STOP_SIGNAL=SIGQUIT image_of nginx /usr/sbin/nginx
   # Debian's build loads some of its parts from files.
-  mapfile -t parts < <(ls -d /usr/share/nodejs/{cjs-module-lexer,undici,acorn,acorn-walk} 2> /dev/null)
+  mapfile -t parts < <(ls -d /usr/share/nodejs/{cjs-module-lexer,undici,acorn,acorn-walk} 2> /dev/null || true)
   image_of node /usr/bin/node "${parts[@]}"
   image_of grpc /usr/bin/python3 /usr/lib/python3.* $modules/{grpc,six.py,pkg_resources} $modules/grpc/_cython/*.so
   image_of sqlite /usr/bin/python3 /usr/lib/python3.* /usr/bin/sqlite3
