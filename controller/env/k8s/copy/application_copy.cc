@@ -110,6 +110,7 @@ class ApplicationCopy final : public SupervisedPods {
     const Member& member = members_.at(node.value() - 1);
     if (api_.access().in_pod) {
       std::vector<std::string> own = this_ordeal();
+      own.insert(own.begin(), "env");  // Callers look for the first word in PATH.
       own.insert(own.end(),
                  {kPodExecCommand, pod_file(node), api_.access().name_space, member.container, "exec", "--"});
       return own;
