@@ -23,24 +23,31 @@ const Value::Map& members_of(const Value& value) {
   return value.as_map() != nullptr ? *value.as_map() : none;
 }
 
-/// Of a list of [first, last, count or value], by the write's number.
-std::map<std::int64_t, std::string> texts_of_runs(const Value& runs, std::int64_t last) {
-  std::map<std::int64_t, std::string> texts;
+/// Of a list of [first, last, count or value]: the entry of each write up to `last`, by its number. Null: it
+/// has none.
+std::vector<const Value*> entries_of_runs(const Value& runs, std::int64_t last) {
+  std::vector<const Value*> entries(last + 1);
   for (const Value& run : runs.as_list() != nullptr ? std::span(*runs.as_list()) : std::span<const Value>()) {
     const Value::List* parts = run.as_list();
     if (parts == nullptr || parts->size() != 3 || (*parts)[0].as_int() == nullptr ||
         (*parts)[1].as_int() == nullptr)
       continue;
-    const std::string text =
-        (*parts)[2].as_string() != nullptr ? *(*parts)[2].as_string() : to_text((*parts)[2]);
     for (std::int64_t n = std::max<std::int64_t>(*(*parts)[0].as_int(), 1);
          n <= std::min(*(*parts)[1].as_int(), last); ++n)
-      texts.emplace_hint(texts.end(), n, text);
+      entries[n] = &parts->back();
   }
-  return texts;
+  return entries;
 }
 
-std::int64_t count_in_text(const std::string& text) {
+std::string_view value_in_entry(const Value* entry) {
+  return entry != nullptr && entry->as_string() != nullptr ? std::string_view(*entry->as_string()) : kNull;
+}
+
+std::string count_in_entry(const Value* entry) {
+  return std::to_string(entry != nullptr && entry->as_int() != nullptr ? *entry->as_int() : 0);
+}
+
+std::int64_t count_in_text(std::string_view text) {
   return to_number<std::int64_t>(text).value_or(0);
 }
 
@@ -83,13 +90,13 @@ void Differences::add_baseline(const Value& answer, Duration began) {
   }
   for (auto& [key, series] : series_) {
     const auto& [place, column] = key;
-    const auto found = texts_of_runs(column.empty() ? answer.member("places").member(place)
-                                                    : answer.member("values").member(place).member(column),
-                                     footprints_.last_number());
+    const auto found = entries_of_runs(column.empty() ? answer.member("places").member(place)
+                                                      : answer.member("values").member(place).member(column),
+                                       footprints_.last_number());
     std::vector<std::string> latest;
     for (std::int64_t n = 1; n <= footprints_.last_number(); ++n) {
       if (footprints_.write(n).is_acknowledged)
-        latest.push_back(found.contains(n) ? found.at(n) : column.empty() ? "0" : kNull);
+        latest.push_back(column.empty() ? count_in_entry(found[n]) : std::string(value_in_entry(found[n])));
     }
     if (latest == series.latest) continue;
     series.passing.insert(series.latest.begin(), series.latest.end());
@@ -180,7 +187,7 @@ void Differences::follow_faults(bool is_active, Duration now) {
   if (!is_active) faults_.back().healed = now;
 }
 
-void Differences::compare(const Key& key, const std::map<std::int64_t, std::string>& found, Duration began) {
+void Differences::compare(const Key& key, const Seen& found, Duration began) {
   Series& series = series_.at(key);
   const Place& place = places_.at(key.first);
   Duration newest_usual;
@@ -210,21 +217,23 @@ void Differences::add_count(const Value& answer, Duration began) {
     Place& place = places_[name];
     place.first_counted = place.first_counted.value_or(began);
     place.counted = began;
-    auto counts = texts_of_runs(runs, last);
-    std::erase_if(counts, [&](const auto& each) {
-      return !footprints_.write(each.first).is_acknowledged || footprints_.write(each.first).ended > began;
-    });
+    const std::vector<const Value*> entries = entries_of_runs(runs, last);
+    std::vector<std::pair<std::int64_t, std::string>> counts;
+    for (std::int64_t n = 1; n <= last; ++n) {
+      if (entries[n] != nullptr && footprints_.write(n).is_acknowledged &&
+          footprints_.write(n).ended <= began)
+        counts.emplace_back(n, count_in_entry(entries[n]));
+    }
     const Value& columns = answer.member("values").member(name);
     for (const auto& column : members_of(columns)) series_[{name, column.first}];
     auto at = series_.try_emplace({name, ""}, Series{"0"}).first;
-    if (at->second.is_compared) compare(at->first, counts, began);
+    if (at->second.is_compared) compare(at->first, Seen(counts.begin(), counts.end()), began);
     for (++at; at != series_.end() && at->first.first == name && place.has_values; ++at) {
       if (!at->second.is_compared) continue;
-      std::map<std::int64_t, std::string> given = texts_of_runs(columns.member(at->first.second), last);
-      std::map<std::int64_t, std::string> found;
+      const std::vector<const Value*> given = entries_of_runs(columns.member(at->first.second), last);
+      Seen found;
       for (const auto& [number, count] : counts) {
-        if (count != "0")
-          found.emplace_hint(found.end(), number, given.try_emplace(number, kNull).first->second);
+        if (count != "0") found.emplace_back(number, value_in_entry(given[number]));
         if (count == "0") at->second.odd.erase(number);
       }
       compare(at->first, found, began);

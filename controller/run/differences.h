@@ -72,9 +72,12 @@ class Differences {
     Duration healed = Duration(INT64_MAX / 2);
   };
 
+  /// The numbers of some writes, each with its count or value.
+  using Seen = std::vector<std::pair<std::int64_t, std::string_view>>;
+
   void take_kinds(const Value& answer);
   void learn_values(const std::string& place, Duration still_since);
-  void compare(const Key& key, const std::map<std::int64_t, std::string>& found, Duration began);
+  void compare(const Key& key, const Seen& found, Duration began);
   [[nodiscard]] bool is_missing(const Key& key, const Odd& odd) const;
   /// The time in which it came about.
   [[nodiscard]] std::pair<Duration, Duration> span_of(const Key& key, std::int64_t number) const;
