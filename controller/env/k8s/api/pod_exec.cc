@@ -86,7 +86,7 @@ class ExecStream {
   bool exchange() {
     while (is_open_ && take_frame()) {
     }
-    if (is_closed_) return false;
+    if (is_closed_ || read_json(status_).is_object()) return false;
     curl_socket_t socket = -1;
     curl_easy_getinfo(easy_.get(), CURLINFO_ACTIVESOCKET, &socket);
     std::array<pollfd, 2> waits = {
