@@ -6,6 +6,8 @@
 #include "controller/campaign/control_run.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
+#include "controller/campaign/inspection.h"
+#include "controller/campaign/load_reach.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
@@ -18,9 +20,11 @@
 #include "controller/env/driver/file_call_watch.h"
 #include "controller/env/driver/listener_effects.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/outside_hosts.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/node_names.h"
 #include "controller/report/report.h"
@@ -78,35 +82,12 @@ std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup
   for (const auto& [role, nodes] : seen.running) {
     components.push_back({role, nodes, std::ranges::find_first_of(nodes, entries) != nodes.end()});
     for (const auto& [from, to] : seen.connections) {
-      if (from == role) components.back().connects_to.push_back(to);
+      if (from == role && to == far_component(to)) components.back().connects_to.push_back(to);
     }
     for (const NodeId node : nodes)
       components.back().restarts += seen.restarts.contains(node) ? seen.restarts.at(node) : 0;
   }
   return components;
-}
-
-/// Which components the load can have reached. Empty: there are only entries.
-std::string reach_text(const std::vector<report::ComponentInfo>& components) {
-  std::set<std::string> called;
-  for (std::size_t hop = 0; hop < components.size(); ++hop) {
-    for (const report::ComponentInfo& each : components) {
-      if (each.is_entry || called.contains(each.name))
-        called.insert(each.connects_to.begin(), each.connects_to.end());
-    }
-  }
-  std::vector<std::string> reached;
-  std::vector<std::string> others;
-  for (const report::ComponentInfo& each : components) {
-    if (!each.is_entry) (called.contains(each.name) ? reached : others).push_back(each.name);
-  }
-  if (!reached.empty())
-    return fmt::format("connections led from the entry to {}{}{}", fmt::join(reached, ", "),
-                       others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "));
-  if (others.empty()) return {};
-  return fmt::format(
-      "no connection was seen from the entry to {}. Send requests that use more than the entry",
-      fmt::join(others, ", "));
 }
 
 class Campaign {
@@ -215,7 +196,10 @@ class Campaign {
           NoteKind::kSetup,
           "note: each node has a /tmp and a /run of its own. If the system needs the machine's, add "
           "`private_tmp: false` to system.yaml. To pass a file to the client program, use {{shared}}");
-    return quotes;
+    const env::Application* application = options_.system->application();
+    return application == nullptr
+               ? quotes
+               : quotes + env::outside_hosts_line(env::outside_hosts_text(*cluster_, *application));
   }
 
   /// Cluster up, load and faults, cluster down.
@@ -223,7 +207,9 @@ class Campaign {
     auto started = start_cluster();
     if (!started.ok()) return started.error();
     cluster_ = *std::move(started);
-    cluster_->set_roles(roles_in_use(options_.plan));
+    Roles components = roles_in_use(options_.plan);
+    components.merge(stand_ins_of(options_.plan));
+    cluster_->set_roles(std::move(components));
     for (const std::string& note : cluster_->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
     // A cluster that runs already may hold what an earlier run wrote.
@@ -237,6 +223,7 @@ class Campaign {
                    connection.error().message + explain_start(connection.error().message)};
     requests_.add(kSetUpCalls, connection->set_up_calls);
     endpoints_ = cluster_->endpoints();
+    reach_.look_before_load(*cluster_);
     const Result<ClientHosting> hosting = prepare_load(plan, *connection, *cluster_);
     if (!hosting.ok()) return hosting.error();
     auto workload = connection->own_workload ? Result<std::unique_ptr<Workload>>(connection->own_workload())
@@ -261,6 +248,7 @@ class Campaign {
     watch(make_loop, *connection, *cluster_, start);
     end_ = os::monotonic_now();
     summary_ = loop->summary();
+    reach_.look_after_load(*cluster_, summary_);
     if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0) {
       for (const std::string& quote : split_at<std::string>(explain_start(""), "\n"))
         observer_.note(NoteKind::kSetup, quote);
@@ -268,6 +256,7 @@ class Campaign {
     real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop->workload())};
     real_.faults_left_out = env::left_out_text(plan);
     if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();
+    if (plan.is_inspected) inspect(loop->workload());
     real_.missing_logs = options_.system->keep_logs(plan, folders_, *cluster_);
     const Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
@@ -284,6 +273,25 @@ class Campaign {
     for (auto& own : options_.system->own_checkers(plan, folders_)) checkers_.push_back(std::move(own));
     if (recorder_->failure()) return *recorder_->failure();
     return {};
+  }
+
+  /// The logs and the system's own checkers need a stopped cluster, so they have no part in this.
+  void inspect(const Workload& workload) {
+    Result<HistoryTable> history = recorder_->read_history();
+    if (history.ok() && masks_.any()) history = masks_.unmask(*history);
+    if (!history.ok()) return;  // Ignored: the verdict meets the same error.
+    report::ReportInput input;
+    input.history = *std::move(history);
+    CheckLimits limits;
+    limits.seconds = options_.check_seconds;
+    input.findings = check_history(input.history, make_checkers(workload, real_.fitted), limits);
+    input.summary = summary_;
+    input.info = info_;
+    input.real = real_;
+    if (auto found = assertions_ ? verdict::judge_assertions(assertions_->seen()) : std::nullopt)
+      input.real->own_findings.push_back(*std::move(found));
+    offer_inspection(options_.plan, std::move(input), *cluster_, observer_,
+                     [&] { recorder_->progress(summary_.progress, os::monotonic_now()); });
   }
 
   /// Starts the clients that are processes of their own.
@@ -327,6 +335,7 @@ class Campaign {
       if (assertions_) assertions_->follow(os::monotonic_now() - start);
       recorder_->progress(progress, os::monotonic_now());
     };
+    hooks.on_step = [&](const std::string& step) { observer_.note(NoteKind::kStep, step); };
     hooks.on_note = [&](const std::string& note) { observer_.note(NoteKind::kRun, note); };
     // A history that cannot be written is like an operator who asks to end: heal, and stop.
     hooks.interrupted = [&] { return env::interrupts() + (recorder_->failure() ? 1U : 0U); };
@@ -362,7 +371,7 @@ class Campaign {
   }
 
   Result<RunResult> judge() {
-    if (const std::string reach = reach_text(components_of(options_.plan, summary_.application));
+    if (const std::string reach = reach_.text(components_of(options_.plan, summary_.application));
         !reach.empty() && !options_.is_brief)
       observer_.note(NoteKind::kCleanup, reach);
     observer_.checking(recorder_->events());
@@ -423,6 +432,7 @@ class Campaign {
   HistoryMasks masks_;
   env::RunFolders folders_;
   RequestLog requests_;
+  LoadReach reach_{options_};
   std::vector<env::Endpoint> endpoints_;
   std::string named_paths_;  ///< System::private_tmp
   report::RunInfo info_;
@@ -455,6 +465,9 @@ report::RunInfo describe_run(const CampaignOptions& options, const std::filesyst
   info.node_names = options.plan.system.node_names;
   info.system_folder = options.plan.system.folder;
   info.plants = options.plan.plants;
+  info.known = options.plan.system.known;
+  // So that the rounds have their names while the run goes on. Its end adds what it has seen.
+  info.components = components_of(options.plan, {roles_in_use(options.plan), {}, {}, {}, {}});
   info.versions = report::build_versions();
   if (options.attach.empty() && options.place->runs_local_programs && !options.place->is_guest) {
     const std::string version = options.system->version(options.plan);

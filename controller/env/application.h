@@ -27,12 +27,16 @@ struct Component {
   std::string image;  ///< empty: it is built
   /// Its definition, in JSON. It may hold secrets, so it must reach neither the store nor a message.
   std::string spec;
+  /// Its restart policy shows that it is meant to end, although nothing waits for that.
+  bool may_finish = false;
+  std::vector<std::string> stands_in_for = {};  ///< outside hosts, whose names lead to it in the copy
+};
 
-  // What `ordeal init` guesses the entry from.
-  bool is_published = false;
-  bool is_depended_on = false;
-  std::uint16_t port = 0;  ///< of its HTTP health check, or else the first at which it serves; 0: none
-  std::string path = {};   ///< of that check; empty: it has none
+/// Where a component takes requests.
+struct Entry {
+  std::string component;
+  std::uint16_t port = 0;
+  std::string path = {};  ///< of its health check at that port; empty: it has none
   bool uses_tls = false;
 };
 
@@ -47,6 +51,15 @@ struct Rendering {
   std::uint32_t revision = 1;  ///< of the release. Helm heeds another than 1 only with `cluster`
 };
 
+/// A component of a copy that is starting.
+struct StartingComponent {
+  std::vector<std::string> exec = {};  ///< as Cluster::exec_prefix. Empty: its container does not run yet
+  bool is_settled = false;             ///< the whole copy is up, or one of its programs has exited
+  std::string exit = {};               ///< of the first program that has ended for good. Empty: none has
+};
+/// Lets the start go on for a moment, and looks at a component. An error ends the start.
+using TendStart = std::function<Result<StartingComponent>(const std::string& component)>;
+
 struct Application {
   std::string environment;  ///< the name of the Place that can start it
   std::vector<Component> components;
@@ -55,14 +68,18 @@ struct Application {
   std::vector<std::string> allowed = {};       ///< what the copy may reach outside itself
   std::vector<std::string> notes = {};         ///< how the copy differs from the original, as sentences
   std::vector<std::string> secret_files = {};  ///< that its definition takes values from
+  std::vector<Entry> entries = {};             ///< the components that may be its entry, the likeliest first
+  bool has_guessed_entry = false;              ///< system.yaml has `other_entries`
   std::string refusal = {};                    ///< why no isolated copy can be started; empty: one can
-  /// For `leave_out`: what is refused because it serves the machine or the cluster, as a monitor or a proxy
-  /// does, and on which nothing depends.
+  /// For `leave_out`: the refused components, objects and privileges that a test can do without, such as a
+  /// monitor of the machine.
   std::set<std::string> dispensable = {};
   /// Reads it again. Null for a compose file, and in a pod that runs the controller.
   std::function<Result<Application>(const Rendering& rendering)> render = nullptr;
   /// Not empty: each run uses this namespace, which somebody else has made, and empties it afterwards.
   std::string lent_namespace = {};
+  /// Runs the system's `prepare` commands. Until it returns, a program may exit. Null: there are none.
+  std::function<Status(const TendStart& tend)> prepare = nullptr;
   /// In place of `render`: the release of each upgrade of the plan, in order.
   std::vector<Application> upgrades = {};
 
@@ -78,6 +95,9 @@ inline constexpr const char* kApplicationVariable = "ORDEAL_SHARD_APPLICATION";
 
 /// For the copy to become healthy, unless the system declares a longer time.
 inline constexpr Duration kApplicationStartLimit = seconds(180);
+
+/// In each container of a copy.
+inline constexpr const char* kSupervisorInCopy = "/ordeal/bin/ordeal-supervisor";
 
 /// How a container's own program runs under the supervisor.
 struct Supervised {
@@ -95,6 +115,9 @@ struct Supervised {
 [[nodiscard]] std::vector<std::string> confinement_flags(const std::vector<std::string>& allowed);
 /// Whether the agent's container can have a volume at this path, without hiding its own files.
 [[nodiscard]] bool is_data_path(const std::string& path);
+
+/// As Checkup::connections, but waits for the agents.
+[[nodiscard]] Dependencies connections_now(const Cluster& cluster);
 
 /// Ignores an agent that does not answer.
 Async<Checkup> check_up(Cluster& cluster, Transport& transport, CheckupRequest request);

@@ -257,6 +257,11 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   if (!fault.remote.empty()) {
     const std::string names = fault.nodes.empty() ? "nodes" : node_list_words(fault.nodes);
     if (fault.traits().kind == FaultKind::kDns) return fmt::format("{} {}", fault.shape, names);
+    // A stand-in meets several statuses.
+    if (const Value::Map* agents = fault.measured.as_map();
+        fault.shape == "status" && fault.remote != "clients" && agents != nullptr && !agents->empty())
+      return fmt::format("status {} {}→{}", detail_number(agents->begin()->second, "status"), names,
+                         fault.remote);
     if (fault.traits().kind == FaultKind::kRequest)
       return fault.remote == "clients" ? fmt::format("{} clients→{}", fault.shape, names)
                                        : fmt::format("{} {}→{}", fault.shape, names, fault.remote);

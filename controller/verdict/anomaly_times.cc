@@ -187,7 +187,11 @@ std::vector<report::TimeBounds> restart_times(const RoundFacts& facts) {
 std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding) {
   std::vector<TimedAnomaly> all;
   if (finding.checker == "availability") time_outages(facts, all);
-  if (finding.checker == kFootprintsChecker) all = time_wrong_writes(facts.history);
+  if (finding.checker == kFootprintsChecker) {
+    all = time_wrong_writes(facts.history);
+    std::ranges::copy(time_differences(facts, /*are_stated=*/true), std::back_inserter(all));
+  }
+  if (finding.checker == kInvariantChecker) all = time_broken_invariant(facts.history);
   if (finding.checker == kAssertionsChecker) time_breaches(finding, all);
   const auto is_counted = [&](const std::string& code) {
     return std::ranges::any_of(all,
@@ -227,7 +231,13 @@ void excuse_restarts(const RoundFacts& facts, Decision& decision) {
   decision.unchecked.push_back(
       {"restart", "anomalies that Ordeal's own restart of the nodes may have caused"});
   std::erase_if(decision.findings, [&](const Finding& finding) {
-    return finding.verdict == Verdict::kInvalid && time_anomalies(facts, finding).empty();
+    if (finding.verdict != Verdict::kInvalid || !time_anomalies(facts, finding).empty()) return false;
+    // These count each wrong write by itself.
+    const bool counts_all = finding.checker == kFootprintsChecker || finding.checker.starts_with("set");
+    const auto is_of_data = [&](const Witness& witness) { return time_witness(facts, witness).of_data; };
+    if (!counts_all && std::ranges::any_of(finding.witnesses, is_of_data))
+      decision.restart_hides_answers = true;
+    return true;
   });
 }
 

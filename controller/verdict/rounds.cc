@@ -8,6 +8,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/byte_text.h"
+#include "controller/plan/round_choice.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/backlog.h"
 #include "controller/run/command_terms.h"
@@ -41,8 +42,8 @@ class RoundTable {
     }
     for (const std::size_t line : nemesis_lines(history_, kLongOutage)) {
       if (RoundResult* round = round_at(history_.time(line))) {
-        round->name = "long " + round->name;
-        round->fault = "long " + round->fault;
+        round->name.insert(0, kLongRound);
+        round->fault.insert(0, kLongRound);
       }
     }
     for (const auto& [time, why] : decision.doubts) {
@@ -82,6 +83,7 @@ class RoundTable {
         assign(anomaly);
       }
     }
+    for (const TimedAnomaly& each : time_differences(facts_, /*are_stated=*/false)) assign(each);
     const Duration checked_until = counts_marks(facts_.plan) ? marks_checked_until(history_, decision) : end_;
     for (RoundResult& round : rounds_) {
       round.data_checked =
@@ -290,6 +292,7 @@ class RoundTable {
       });
       if (same == round.anomalies.end()) same = round.anomalies.insert(same, entry);
       ++same->count;
+      if (anomaly.code == kDiffers) continue;
       if (first + 1 != last) {
         lower(round, RoundOutcome::kInconclusive,
               fmt::format("an anomaly ({}) may come from any of the rounds {} to {}", entry.code,
@@ -319,6 +322,13 @@ class RoundTable {
 
 std::string fault_words(const RoundFacts& facts, const FaultRecord& fault) {
   return printable(fault.kind + " " + describe_targets(fault, facts.plan.nodes));
+}
+
+std::vector<RoundResult> measure_rounds_so_far(const RoundFacts& facts) {
+  Decision so_far;
+  if (counts_marks(facts.plan) && !time_wrong_writes(facts.history).empty())
+    so_far.findings.push_back({kFootprintsChecker, Verdict::kInvalid, "", {}, {}});
+  return RoundTable(facts).judge(so_far);
 }
 
 std::vector<RoundResult> judge_rounds(const RoundFacts& facts, const Decision& decision) {

@@ -98,11 +98,28 @@ void explain_undecided_commands(Decision& decision);
 [[nodiscard]] Duration marks_checked_until(const HistoryTable& history, const Decision& decision);
 [[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);
 
+// differences.cc
+/// One for each write that breaks a stated value or count of zero, or else for each that only differs.
+[[nodiscard]] std::vector<TimedAnomaly> time_differences(const RoundFacts& facts, bool are_stated);
+
+// invariant.cc
+/// Adds the finding about the command `check`, if the run has used it.
+void judge_invariant(const RoundFacts& facts, Decision& decision);
+[[nodiscard]] std::vector<TimedAnomaly> time_broken_invariant(const HistoryTable& history);
+
 // round_names.cc
 /// Such as "kill db" or "partition isolate-one leader". It does not depend on the seed.
 [[nodiscard]] std::string round_name(const RoundFacts& facts, const report::RoundResult& round);
 
+// known.cc
+/// Marks the symptoms that system.yaml lists as known, and decides what the run is without them. `outranked`:
+/// why it would be vacuous without a violation. Requires: the decision is invalid, and has its rounds.
+void accept_known(const RoundFacts& facts, std::vector<VacuousReason> outranked, Decision& decision);
+
 // rounds.cc
+/// For a run that goes on. No checker has run, so the outcomes mean nothing yet. The anomalies are the writes
+/// that differ from their footprint so far, which work in the background may still put right.
+[[nodiscard]] std::vector<report::RoundResult> measure_rounds_so_far(const RoundFacts& facts);
 /// Requires: the decision has its verdict.
 [[nodiscard]] std::vector<report::RoundResult> judge_rounds(const RoundFacts& facts,
                                                             const Decision& decision);

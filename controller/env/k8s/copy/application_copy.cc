@@ -79,6 +79,7 @@ class ApplicationCopy final : public SupervisedPods {
     if (done.ok()) done = finish(put_all(objects.prerequisites()));
     if (done.ok()) done = objects.read_entrypoints(api_, *watch_, obstacles_, patience());
     if (done.ok()) done = install(objects);
+    if (done.ok() && options_.system.application->prepare) done = prepare();
     if (done.ok()) done = await_application();
     if (done.ok()) done = prepare_upgrades(objects);
     if (done.ok()) done = follow_services(settings_);
@@ -103,6 +104,19 @@ class ApplicationCopy final : public SupervisedPods {
     for (const NodeId node : ready_at_start_)
       checkup.health[node] = pod_of(member_of(node)).ready ? "" : "its pod is not ready";
     co_return Nothing();
+  }
+
+  [[nodiscard]] std::vector<std::string> shell_command(NodeId node) const override {
+    const Member& member = members_.at(node.value() - 1);
+    std::vector<std::string> words = {"kubectl",
+                                      "exec",
+                                      "-it",
+                                      member.pod,
+                                      "--container=" + member.container,
+                                      "--namespace=" + api_.access().name_space};
+    std::ranges::copy(cluster_flags(api_.access(), settings_, "--context="), std::back_inserter(words));
+    words.insert(words.end(), {"--", "sh"});
+    return words;
   }
 
   /// The name of the node's pod may change while its caller keeps these words, so they read it from a file.
@@ -329,6 +343,22 @@ class ApplicationCopy final : public SupervisedPods {
       std::fprintf(stderr, "waiting for the application to start%s\n", printable(loop).c_str());
     has_told_loop_ = has_told_loop_ || !loop.empty();
     return obstacles_.look(*watch_);
+  }
+
+  /// The supervisor or the kubelet starts a program again that ends meanwhile.
+  Status prepare() {
+    const Status done = options_.system.application->prepare([&](const std::string& name) {
+      static_cast<void>(deaths());  // Ignored: one that goes on ending fails the start later.
+      const Status fit = interrupts() > 0 ? not_yet("interrupted") : obstacles_.look(*watch_);
+      const Member& member =
+          *std::ranges::find(members_, name, [](const Member& each) { return each.workload.name; });
+      StartingComponent seen{.is_settled =
+                                 check_application(/*needs_ready=*/true).ok() || !restarts_.empty()};
+      if (pod_of(member).runs(member.container)) seen.exec = exec_prefix(member.node);
+      return fit.ok() ? Result<StartingComponent>(seen) : fit.error();
+    });
+    restarts_.clear();
+    return done;
   }
 
   Status check_application(bool needs_ready) {
