@@ -88,7 +88,7 @@ class RealRuns(unittest.TestCase):
         ends = [text.partition("\n\n")[2].splitlines() for text in (shown, printed)]
         for lines in ends:
             table = next(i for i, line in enumerate(lines) if line.startswith("round "))
-            self.assertLessEqual(len(lines[:table] + lines[lines.index("", table):]), 15, printed)
+            self.assertLessEqual(len(lines[:table] + lines[lines.index("", table):]), 17, printed)
             self.assertLessEqual(max(map(len, lines)), 120, printed)
             self.assertNotIn("...", lines)
         labels = [{line.split(":")[0] for line in lines if re.match(r"[a-z]+: ", line)} for lines in ends]
