@@ -14,9 +14,9 @@ using testing::HasSubstr;
 class RealFaults : public testing::Test {
  protected:
   Finished run_valid(const std::string& plan) {
-    Finished run =
-        run_program({"ordeal", "run", "--verbose", "--plan", store_.write("plan.yaml", plan), "--store", store_.path()},
-                    std::chrono::seconds(180));
+    Finished run = run_program(
+        {"ordeal", "run", "--verbose", "--plan", store_.write("plan.yaml", plan), "--store", store_.path()},
+        std::chrono::seconds(180));
     EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
     return run;
   }

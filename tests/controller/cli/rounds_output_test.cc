@@ -113,9 +113,10 @@ TEST(RoundsOutput, JunitCanFollowARoundByItsName) {
   verdict.rounds = report::sample_rounds();
   verdict.rounds[0].name = verdict.rounds[2].name = "kill db";
   verdict.rounds[1].name = "cut";
+  report::RunInfo info;
+  info.name = "shop";
   const auto junit = [&] {
-    return report::results_junit("run", 2, {{{report::result_of({.name = "shop"}, verdict, ""), seconds(1)}}},
-                                 true);
+    return report::results_junit("run", 2, {{{report::result_of(info, verdict, ""), seconds(1)}}}, true);
   };
   EXPECT_THAT(junit(), HasSubstr(R"(tests="3" failures="1")"));
   EXPECT_THAT(junit(), HasSubstr(R"(name="shop: kill db")"));

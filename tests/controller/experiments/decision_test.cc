@@ -214,8 +214,8 @@ TEST_F(Decision, KeepsAnInfiniteValueInARecordAndRefusesAnAbsentOne) {
 TEST_F(Decision, PutsADisagreementBeforeTheVerdictOfTheRealEnvironment) {
   const Results results{{decide({20, 20, 1}), decide({20, 5, 1}, "local")}, {}};
   const std::string page = render_experiment_page(experiment, results, "ordeal <b>");
-  ASSERT_THAT(page, HasSubstr("</span>Depends"));
-  EXPECT_LT(page.find("The environments disagree"), page.find("</span>Depends"));
+  ASSERT_THAT(page, HasSubstr("</span>It depends"));
+  EXPECT_LT(page.find("The environments disagree"), page.find("</span>It depends"));
   EXPECT_THAT(page, Not(HasSubstr("<b>fast")));
   EXPECT_THAT(page, Not(HasSubstr("<b>small")));
 }
@@ -245,13 +245,15 @@ TEST_F(Decision, IsListedWithItsEnvironmentAmongAllEpisodes) {
                       {{"E1", "Speed", ""}, {"E2", "Teams", "It is about people."}, {"E3", "Caches", ""}}};
   const std::vector<MeasuredClaim> claims = {{experiment, {{decide({20, 5, 1})}, {}}}};
   std::string pages = render_claims_markdown(series, claims, "plots") +
-                      render_episode_markdown(series.episodes[0], claims, "");
+                      render_episode_markdown(series.episodes[0], claims, "") +
+                      render_claim_markdown(claims[0], "");
   // Within a block of code, a label is text without escapes.
   const std::size_t block = pages.find("```yaml\n");
   pages.erase(block, pages.find("\n```\n", block) - block);
   for (const std::string& index : {render_claims_index(series, claims), pages}) {
-    EXPECT_THAT(index, HasSubstr("epends (simulator only)"));
-    EXPECT_THAT(index, HasSubstr("Measured in a real environment: 0."));
+    EXPECT_THAT(index, HasSubstr("It depends"));
+    EXPECT_THAT(index, HasSubstr(", simulated"));
+    EXPECT_THAT(index, HasSubstr("Tested in a real environment: 0."));
     EXPECT_THAT(index, HasSubstr("It is about people."));
     EXPECT_THAT(index, HasSubstr("No experiment has been written"));
     EXPECT_THAT(index, Not(HasSubstr("<b>")));

@@ -120,7 +120,7 @@ TEST(Finding, PagesDiscloseHowItWasFoundAndKeepTextAsText) {
   const MeasuredClaim measured{claim, {{with_violations(claim, {{1, 4}})}, {}}};
   for (const std::string& page : {render_experiment_page(claim, measured.results, "ordeal"),
                                   render_claim_markdown(measured, "../all.md")}) {
-    EXPECT_THAT(page, AllOf(HasSubstr(" confirmed"), HasSubstr("planted bug"), HasSubstr("R9"),
+    EXPECT_THAT(page, AllOf(HasSubstr("agrees with the episode"), HasSubstr("planted bug"), HasSubstr("R9"),
                             HasSubstr("check-quorum = false"), HasSubstr("piloted"),
                             HasSubstr("A bound moved."), HasSubstr("Control"), Not(HasSubstr("<b>Lost"))));
   }
