@@ -1,5 +1,5 @@
 # Planned changes of real servers behind their Services, with the chart in ./servers. scenarios_release.sh has the helpers.
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash disable=SC2154,SC2034
 
 servers=(--system "$tests/servers" --plan plan.yaml)
 upgrade='fault: upgrade, set: {version: 2}'
@@ -15,6 +15,7 @@ image_of() {
 }
 # The lab has no network, so this comes before it.
 install_servers() (
+  # shellcheck source=/dev/null
   source "$tests/../../cmake/packages.sh"
   ordeal_install_idle nginx nodejs python3-grpcio python3-pkg-resources sqlite3
 )

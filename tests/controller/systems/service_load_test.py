@@ -36,9 +36,9 @@ class ServiceLoad(unittest.TestCase):
         with Server(("127.0.0.1", 0), Handler) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             self.addCleanup(server.shutdown)
-            words = ["http-system", "load", f"to=127.0.0.1:{server.server_address[1]}", "timeout_ms=60000", *options]
-            with subprocess.Popen([os.environ["ORDEAL"], *words], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                  text=True, bufsize=1) as load:
+            words = [f"to=127.0.0.1:{server.server_address[1]}", "timeout_ms=60000", *options]
+            with subprocess.Popen([os.environ["ORDEAL"], "http-system", "load", *words], text=True, bufsize=1,
+                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE) as load:
                 ended = []
                 while len(ended) < 60:
                     load.stdin.write("go\n")
