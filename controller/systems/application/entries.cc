@@ -217,7 +217,7 @@ std::vector<Assessment> assess_components(std::vector<Outline> outlines) {
     const int reached = static_cast<int>(reached_from(outline.name, calls).size());
     each.score += shows_tools ? -15 : reached == 0 ? 0 : 8 + 2 * std::min(reached, 5);
     each.is_candidate = own.port && !own.is_tool && !own.is_store;
-    each.holds_data = own.is_store || std::ranges::any_of(outline.needs, is_store);
+    each.holds_data = own.is_store || std::ranges::any_of(own.is_tool ? outline.needs : callees, is_store);
     bool is_behind_another = false;
     for (const auto& [caller, its] : traits) {
       if (!calls[caller].contains(outline.name)) continue;

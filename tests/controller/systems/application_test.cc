@@ -138,6 +138,13 @@ TEST(ComposeFile, ANeededServiceLosesOnlyItsPowerOverTheMachine) {
   EXPECT_THAT(parse_compose_model(model, source).error().message, HasSubstr("not a key or a mount"));
 }
 
+TEST(ComposeFile, AServiceThatNamesItsStoreIsNotLeftOutForItsSocket) {
+  const Application all = of_services(R"("db": {}, "docs": {"expose": ["80"]},
+      "web": {"environment": {"ROWS": "db:5432"},
+              "volumes": [{"type": "bind", "source": "/e.sock", "target": "/e.sock"}]})");
+  EXPECT_THAT(all.dispensable, ElementsAre("web:/e.sock"));
+}
+
 TEST(Manifests, OneFixedNamespaceBecomesTheCopys) {
   const std::string objects =
       "kind: Namespace\nmetadata: {name: shop}\n---\nkind: Service\nmetadata: {name: db, namespace: "
