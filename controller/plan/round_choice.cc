@@ -133,10 +133,10 @@ Status check_round_names(std::string_view flag, const std::vector<std::string>& 
     for (const std::string_view wanted : faults_in_name(name)) {
       if (fits_any(wanted, all)) continue;
       std::vector<std::string_view> names(all.begin(), all.end());
-      std::string advice = did_you_mean(wanted, names);
       // A word of a name, such as a component's, is no misspelling of the whole.
-      if (const std::string around = fmt::format("*{}*", wanted); advice.empty() && fits_any(around, all))
-        advice = fmt::format(". Did you mean '{}'?", terminal_text(around));
+      const std::string around = fmt::format("*{}*", wanted);
+      std::string advice = fits_any(around, all) ? fmt::format(". Did you mean '{}'?", terminal_text(around))
+                                                 : did_you_mean(wanted, names);
       std::ranges::stable_sort(names, {}, &std::string_view::size);
       names.resize(std::min(names.size(), kNamesShownMax));
       if (advice.empty())

@@ -1,8 +1,8 @@
 #include "controller/report/known_text.h"
 
+#include "controller/run/command_terms.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "workloads/options.h"
-#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -2,9 +2,9 @@
 
 #include "common/user_text.h"
 #include "controller/report/encode.h"
+#include "controller/run/command_terms.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
-#include "controller/run/command_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -62,9 +63,9 @@ TEST(RoundChoice, RandomFaultsAreDealtFromTheChosenOnesAlsoInAStoredPlan) {
   Plan plan = default_plan();
   EXPECT_TRUE(chosen_deck(plan, {}, {}).empty());
   ASSERT_TRUE(choose_rounds({"* leader"}, {"partition *"}, plan).ok());
-  std::vector<std::string> names;
+  std::set<std::string> names;
   for (const FaultRequest& card : chosen_deck(parse_plan(print_plan(plan), "stored").value(), {}, {}))
-    names.push_back(name_of_fault(card, "", {}));
+    names.insert(name_of_fault(card, "", {}));
   EXPECT_THAT(names, ElementsAre("kill leader", "pause leader"));
 }
 

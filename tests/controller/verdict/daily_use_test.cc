@@ -19,7 +19,7 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-/// It kills each component once, the database last.
+/// It kills each component once.
 ShopScenario shop_in_rounds(Trait trait, std::vector<KnownSymptom> known = {}) {
   ShopScenario scenario = draw_shop(Trait::kGivesUp, 1);
   scenario.trait = trait;
@@ -85,16 +85,23 @@ TEST(Inspection, TheLoadEndsWithTheFirstRoundThatLosesAWrite) {
 }
 
 TEST(Known, AnAcceptedSymptomStaysInvalidAndSetsNoExitCode) {
-  for (const auto& [trait, symptom] :
-       {std::pair(Trait::kLosesJobs, "half-done write"), std::pair(Trait::kReplaysAll, "duplicate"),
-        std::pair(Trait::kLoginsStayDown, "partial recovery"),
-        std::pair(Trait::kWorkerStops, "stalled work")}) {
+  for (const auto& [trait, symptom] : {std::pair(Trait::kLosesJobs, "half-done write"),
+                                       std::pair(Trait::kLoginsStayDown, "partial recovery"),
+                                       std::pair(Trait::kWorkerStops, "stalled work")}) {
     const report::VerdictRecord record =
         verdict_of_shop(shop_in_rounds(trait, {{"kill d*", symptom, "later"}}));
     EXPECT_EQ(record.verdict, report::RunVerdict::kInvalid) << symptom;
     EXPECT_EQ(record.exit_code, 0) << symptom << ": " << record.headline.text;
-    EXPECT_EQ(report::round_cell(record.rounds.back(), "result"), "known") << symptom;
+    for (const report::RoundResult& round : record.rounds)
+      EXPECT_EQ(report::round_cell(round, "result"), round.name == "kill db" ? "known" : "passed") << symptom;
   }
+}
+
+TEST(Known, ASymptomOfSeveralRoundsMustBeAcceptedInEach) {
+  EXPECT_EQ(
+      verdict_of_shop(shop_in_rounds(Trait::kReplaysAll, {{"kill db", "duplicate", "later"}})).exit_code, 2);
+  EXPECT_EQ(verdict_of_shop(shop_in_rounds(Trait::kReplaysAll, {{"kill *", "duplicate", "later"}})).exit_code,
+            0);
 }
 
 TEST(Known, AnotherRoundOrSymptomIsNotAccepted) {
