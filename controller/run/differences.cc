@@ -84,7 +84,13 @@ void Differences::add_baseline(const Value& answer, Duration began) {
   }
   for (const auto& each : members_of(answer.member("places"))) {
     series_.try_emplace({each.first, ""}, Series{"0"});
-    places_[each.first].first_counted = began;
+    Place& place = places_[each.first];
+    place.first_counted = began;
+    const std::vector<const Value*> counts = entries_of_runs(each.second, footprints_.last_number());
+    for (std::int64_t n = 1; n <= footprints_.last_number(); ++n) {
+      if (counts[n] != nullptr && footprints_.write(n).is_acknowledged)
+        place.writes[n] = {began, count_in_text(count_in_entry(counts[n]))};
+    }
     for (const auto& column : members_of(answer.member("values").member(each.first)))
       series_[{each.first, column.first}];
   }
@@ -290,8 +296,12 @@ bool Differences::is_far(const Key& key, std::int64_t number, Duration recovery)
   const Footprints::Write& write = footprints_.write(number);
   const bool has_left = odd.last_usual && is_missing(key, odd);
   const Duration from = has_left ? *odd.last_usual : write.began - kFaultAftermath;
-  Duration to = odd.dated.value_or(write.ended + recovery);
-  if (!odd.last_usual) to = std::min(to, write.ended + recovery);
+  Duration to = odd.dated.value_or(places_.at(key.first).counted);
+  // Work that was overdue before the fault is not its doing. But a fault may also take or change old rows, of
+  // which no count has told before.
+  const bool has_hit_old_rows = series_.at(key).odd.begin()->first <= footprints_.last_of_baseline();
+  if (!odd.last_usual && !is_missing(key, odd) && !has_hit_old_rows)
+    to = std::min(to, write.ended + recovery);
   return std::ranges::none_of(faults_,
                               [&](const Fault& each) { return each.began <= to && each.healed >= from; });
 }

@@ -18,6 +18,7 @@ class DifferencesTest : public ::testing::Test {
     write(2);
     differences_.add_baseline(count_of(before), now_);
     differences_.add_baseline(count_of("pp"), now_);
+    add(make_op(kNemesisProcess, kRightFootprint, {}, Value::Map{{"places", Value::Map{{"orders", 1}}}}));
     differences_.learn({{"orders", 1}}, {}, now_);
   }
 
@@ -124,6 +125,16 @@ TEST_F(DifferencesTest, ShowsAnUnfinishedValueThatOnlySomeWritesHaveSinceAFault)
   write(6);
   count("ppxpxpxp");
   EXPECT_EQ(shown(), (ShownWrites{{"x", {3, 5, 7}}}));
+}
+
+TEST_F(DifferencesTest, ShowsWhatAFaultDoesToOldRows) {
+  begin();
+  write();
+  wait(20);
+  fault();
+  write();
+  count("xxxp");
+  EXPECT_EQ(shown(), (ShownWrites{{"x", {1, 2, 3}}}));
 }
 
 TEST_F(DifferencesTest, HidesAClock) {
