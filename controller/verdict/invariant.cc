@@ -81,7 +81,7 @@ std::vector<TimedAnomaly> time_broken_invariant(const HistoryTable& history) {
 void judge_invariant(const RoundFacts& facts, Decision& decision) {
   const std::vector<std::size_t> lines = nemesis_lines(facts.history, kCheckRun);
   if (lines.empty()) return;
-  FindingBuilder builder(kInvariantChecker);
+  FindingBuilder builder(kCheckCommand);
   const std::vector<InvariantBreak> breaks = invariant_breaks(facts.history);
   const std::vector<report::TimeBounds> restarts = restart_times(facts);
   for (const InvariantBreak& broken : breaks) {

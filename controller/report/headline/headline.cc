@@ -258,7 +258,7 @@ class Writer {
     }
     // Their sentences name the fault.
     if (finding.checker == "background-work" || finding.checker == "command-recovery" ||
-        finding.checker == "test-command" || finding.checker == "invariant")
+        finding.checker == "test-command" || finding.checker == "check")
       return compose_sentence("", tale);
     // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
