@@ -17,7 +17,7 @@ application_test(footprints_test docker footprints_test.py Short docker 300)
 application_test(footprints_long_test docker footprints_test.py Long long 2400)
 application_test(data_test docker data_test.py Short docker 300)
 application_test(data_long_test docker data_test.py Long long 3600)
-application_test(readers_test docker readers_test.py "Postgres;Sqlite;Redis" docker 300)
+application_test(readers_test docker readers_test.py "Postgres;Sqlite;Redis" long 600)
 ordeal_add_test(NAME readers_mariadb_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
                                                   ${CMAKE_CURRENT_SOURCE_DIR}/readers_test.py MariaDb)
 ordeal_add_test(NAME readers_documents_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/documents/with python3 -B

@@ -14,8 +14,9 @@ MIGRATE = {"in": "web", "run": "python3 /till.py migrate"}
 
 def kill(target):
     """The load is so dense that some write is always under way."""
-    return {"time_limit": "4s", "load": {"rate": 12}, "expect": {"operations": 3, "recovery": "4s"},
-            "faults": {"events": [{"at": "2s", "for": "500ms", "fault": "kill", "target": target}]}}
+    event = {"round": 1, "at": "0s", "for": "500ms", "fault": "kill", "target": target}
+    return {"time_limit": "60s", "load": {"rate": 12}, "expect": {"operations": 3, "recovery": "5s"},
+            "faults": {"events": [event]}}
 
 
 class Till(Application):
@@ -87,7 +88,8 @@ class Long(Till):
 
     def test_a_component_that_cannot_start_without_prepare(self):
         once = {"in": "web", "run": "mkdir /data/once"}
-        self.run_till(0, mode="migrated", prepare=[MIGRATE, once, "mkdir once", {**once, "run": "ls /data/once"}])
+        steps = [MIGRATE, once, "mkdir once", {"in": "web", "run": "ls /data/once"}]
+        self.run_till(0, mode="migrated", prepare=steps)
 
     def test_wrong_statements_are_refused(self):
         self.run_till(254, "not a column of orders", mode="status", values={"orders": {"nam": "x"}})

@@ -79,12 +79,13 @@ class Postgres(Store):
             create table logins (u int references users);
             insert into users values (1, 1); insert into logins values (1);
             create table coll (a text collate "C", b text collate "POSIX"); insert into coll values (:m, 'x');
-            create table hyper (a text); create table chunk () inherits (hyper); insert into chunk values (:m);
+            create table hyper (a text); create table chunk () inherits (hyper);
+            insert into chunk values (:m);
             create table secured as select :m::text a; alter table secured owner to app;
             alter table secured enable row level security, force row level security;
             create table "a""b \! id :x {{}}" as select :m::text "c'{{0}}";""")
-        ones = ["plain", "jb", "by", "arr", "dom", "lob", "part", "child", "users", "coll", "hyper", "secured",
-                'a"b \\! id :x {}']
+        ones = ["plain", "jb", "by", "arr", "dom", "lob", "part", "child", "users", "coll", "hyper",
+                "secured", 'a"b \\! id :x {}']
         self.assertEqual(self.count(), {**dict.fromkeys(ones, 1), "grandchild": 2})
         self.assertEqual(self.answer["kinds"], {"grandchild": "lenient"})
         self.assertEqual(self.values("plain"),
@@ -97,7 +98,8 @@ class Postgres(Store):
 
     def test_a_server_is_found_whatever_its_process_is_called(self):
         self.image = ["shop.local/postgres:15", ".postgres-wrapped"]
-        self.serve("--volume=/usr/lib/postgresql/15/bin/postgres:/usr/lib/postgresql/15/bin/.postgres-wrapped")
+        folder = "/usr/lib/postgresql/15/bin"
+        self.serve(f"--volume={folder}/postgres:{folder}/.postgres-wrapped")
         self.inside(self.psql, f"create table notes as select '{MARK}' a")
         self.assertEqual(self.count(), {"notes": 1})
 
@@ -143,7 +145,8 @@ class MariaDb(Store):
             create table bl (a blob, b varchar(9) collate utf8mb4_bin, g point);
             insert into bl values (concat(x'00ff', cast(@m as binary)), 'x', point(1, 1));
             create table u16 (a text character set utf16); insert into u16 values (@m);
-            create table part (i int, a text) partition by hash(i) partitions 2; insert into part values (1, @m);
+            create table part (i int, a text) partition by hash(i) partitions 2;
+            insert into part values (1, @m);
             create table big (a longtext); insert into big values (concat(@m, repeat('x', 9000000)));
             create table `a``b \! id; {{}}` (`c'` text); insert into `a``b \! id; {{}}` values (@m);""")
         ones = ["own", "plain", "child", "grandchild", "js", "bl", "u16", "part", "big", "a`b \\! id; {}"]
@@ -195,7 +198,8 @@ class Mongo(Store):
     def test_all_kinds_of_documents(self):
         self.start(f"{self.shell} --eval 1", *self.image)
         self.evaluate("""
-            db.orders.insertOne({name: m.toUpperCase(), paid: true, at: new Date(), n: NumberLong('7'), no: null});
+            db.orders.insertOne({name: m.toUpperCase(), paid: true, at: new Date(),
+                                 n: NumberLong('7'), no: null});
             db.ids.insertOne({_id: m}); db.keys.insertOne({by: {[m]: 1}});
             db.lists.insertMany([{a: [[{b: ['x', m]}]]}, {a: {b: {c: {d: {e: {f: {g: {h: {i: m}}}}}}}}}]);
             db.getCollection('a"); quit(); //').insertOne({a: '@@done\\n' + m});
@@ -217,7 +221,8 @@ class Mongo(Store):
                  {$project: {_id: 0, text: 'x'.repeat(200)}}, {$merge: 'orders'}]).toArray();"""
         self.evaluate(f"db.one.insertOne({{}}); {add % 50000} db.orders.insertOne({{a: m}})")
         self.assertEqual(self.count(), {"orders": 1})
-        self.evaluate(f"{add % 9000} db.orders.insertOne({{a: m}}); db.orders.updateOne({{}}, {{$set: {{b: m}}}})")
+        self.evaluate(f"{add % 9000} db.orders.insertOne({{a: m}});"
+                      "db.orders.updateOne({}, {$set: {b: m}})")
         recent = {"places": ["orders"], "all_tables": False, "all_rows": False, "surveys": False}
         self.assertEqual(self.count(**recent), {"orders": 2})
         self.assertEqual(self.count(), {"orders": 3})

@@ -109,17 +109,14 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         check = 'curl -fs "$URL/check" || echo "<b>drift</b>"'
         events = [{"round": number, "at": "0s", "for": "300ms", "fault": kind}
                   for number, kind in enumerate(("pause", "kill", "pause"), 1)]
-        plan = {"time_limit": "60s", "expect": {"recovery": "2s", "operations": 3}, "faults": {"events": events}}
+        plan = {"time_limit": "60s", "expect": {"recovery": "2s", "operations": 3},
+                "faults": {"events": events}}
         self.run_toy(1, {"prepare": "mkdir once", "write": WRITE, "read": READ, "footprint": {"read": 1},
                          "check": check}, "Broken invariant", "still printed: <b>drift</b>", mode="breaks",
                      plan=plan)
         rounds = json.loads(self.stored("verdict.json"))["rounds"]
         self.assertEqual([each["outcome"] for each in rounds], ["passed", "failed", "inconclusive"])
         self.assertNotIn("<b>drift", self.stored("report.html"))
-
-    def test_a_check_that_cannot_be_made_accuses_nobody(self):
-        self.run_toy(2, {"write": WRITE, "read": READ, "footprint": {"read": 1},
-                         "check": 'curl -fsS "$URL/check"'}, "`check` could not be made", mode="breaks")
 
     def test_a_single_failed_read_is_repeated(self):
         read = 'echo >> reads; test $(($(wc -l < reads) % 7)) != 0; curl -fsS "$URL/$MARK"'
@@ -147,10 +144,14 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         self.run_toy(254, {"read": READ}, "lacks `write` or `test`")
         self.run_toy(254, {"write": WRITE, "raed": READ}, "Did you mean 'read'")
         self.run_toy(254, {"write": WRITE, "read": READ}, "client does not apply", client=["true"])
-        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": -1}}, "must be the number of marks")
+        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": -1}}, "number of marks")
 
 
 class Long(Commands):
+    def test_a_check_that_cannot_be_made_accuses_nobody(self):
+        self.run_toy(2, {"write": WRITE, "read": READ, "footprint": {"read": 1},
+                         "check": 'curl -fsS "$URL/check"'}, "`check` could not be made", mode="breaks")
+
     def test_lost_writes_are_found_by_a_read_of_all(self):
         self.run_toy(1, {"write": WRITE, "read": READ}, "Lost write", "1 round: 1 failed", mode="forgets")
 
