@@ -258,7 +258,8 @@ class LongShop:
                     "check": {"in": "caller", "run": "test -e /tmp/prepared"}}
         with self.system.open("a") as system:
             system.write(f"allow: ['{allowed.address}:{allowed.port}']\ncommands: {json.dumps(commands)}\n")
-        self.assertIn("`check` held", self.ordeal(0, *self.run_arguments(NO_FAULTS), "--set", "outage=1m"))
+        said = self.ordeal(0, *self.run_arguments(NO_FAULTS), "--set", "outage=1m", "--set", "timeout=20s")
+        self.assertIn("`check` held", said)
         self.assertEqual((outside.connections, allowed.connections), (0, 1))
 
     def test_crash_loop_after_a_kill_is_invalid(self):
