@@ -135,6 +135,11 @@ class Long(Project):
         self.assertIn("runs once, in the copy", self.run_shop(0, BRIEF))
         self.assertEqual(shell("docker", "ps", "--all", "--quiet"), "")
 
+    def test_failing_preparation_is_quoted_at_once(self):
+        self.init({"web": server(["8080"])}, "commands:\n  prepare: {in: web, run: 'if mkdir /tmp/tried; "
+                                             "then echo no schema >&2; exit 3; fi'}\n")
+        self.assertRegex(self.run_shop(0, BRIEF), "no schema.* Trying again")
+
     def test_root_without_a_page_is_enough_for_a_first_run(self):
         self.init({"web": server(["8080"], STATUS=404)})
         self.assertIn("An error page tests little", self.run_shop(0, BRIEF))

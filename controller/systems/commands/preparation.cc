@@ -1,6 +1,7 @@
 #include "controller/systems/commands/preparation.h"
 
 #include "common/duration.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/systems/commands/component_command.h"
 #include "os/clocks.h"
@@ -39,6 +40,7 @@ class StepRunner {
       if (result.ok() || !status_.ok()) return status_;
       if (result.batch.is_missing) return fail(result.error() + ". " + missing_advice(step_));
       if (!result.is_bounded() && os::monotonic_now() < end) return fail(result.error() + ", and was ended");
+      if (result.is_bounded() && result.error() != error) tell_failure(result.error());
       // The last try has little time, so what an earlier one said tells more.
       if (result.is_bounded() || error.empty()) error = result.error();
       wait(kStepRest, [] { return false; });
@@ -49,6 +51,17 @@ class StepRunner {
   }
 
  private:
+  /// A step that can never succeed would otherwise be repeated in silence until its limit.
+  void tell_failure(std::string error) {
+    constexpr int kToldMax = 3;
+    if (++told_ > kToldMax) return;
+    for (const std::string& secret : preparation_.secrets) {
+      if (const std::string value = secret.substr(secret.find('=') + 1); !value.empty())
+        error = replace_all(error, value, "***");
+    }
+    fmt::print(stderr, "{} {}. Trying again\n", command_name("prepare", step_), error);
+  }
+
   /// False: the start has failed.
   bool tend() {
     if (os::monotonic_now() < next_look_ || !status_.ok()) return status_.ok();
@@ -76,6 +89,7 @@ class StepRunner {
   env::StartingComponent seen_;
   Status status_;
   MonotonicTime next_look_;
+  int told_ = 0;  ///< failures
 };
 
 }  // namespace
