@@ -50,10 +50,10 @@ void LoadReach::look_after_load(env::Cluster& cluster, RunSummary& summary) {
   try_other_entries(cluster, summary.application.connections);
   // An entry that stores the writes itself is the right one.
   if (better_ && application->has_guessed_entry && !counts_marks(options_.plan))
-    summary.vacuous.emplace_back(
-        "wrong-entry",
-        fmt::format("the load reached only {}. {}. If the entry is right, remove `other_entries`",
-                    fmt::join(asked, ", "), advice()));
+    summary.unchecked.push_back(
+        {"wrong-entry",
+         fmt::format("the load reached only {}. {}. If the entry is right, remove `other_entries`",
+                     fmt::join(asked, ", "), advice())});
 }
 
 std::string LoadReach::advice() const {

@@ -202,6 +202,11 @@ class Campaign {
                : quotes + env::outside_hosts_line(env::outside_hosts_text(*cluster_, *application));
   }
 
+  void quote_start() {
+    for (const std::string& quote : split_at<std::string>(explain_start(""), "\n"))
+      observer_.note(NoteKind::kSetup, quote);
+  }
+
   /// Cluster up, load and faults, cluster down.
   Status drive() {
     auto started = start_cluster();
@@ -249,10 +254,7 @@ class Campaign {
     end_ = os::monotonic_now();
     summary_ = loop->summary();
     reach_.look_after_load(*cluster_, summary_);
-    if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0) {
-      for (const std::string& quote : split_at<std::string>(explain_start(""), "\n"))
-        observer_.note(NoteKind::kSetup, quote);
-    }
+    if (std::ranges::count(summary_.phases, RunPhase::kLoad, &PhaseTime::phase) == 0) quote_start();
     real_ = {plan, options_.system->has_peer_traffic(), model_allows_loss(plan, loop->workload())};
     real_.faults_left_out = env::left_out_text(plan);
     if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();

@@ -24,7 +24,7 @@ std::string step_after_violation(const campaign::CampaignOptions& run, const cam
                               : "open the report in a browser, or play a failed round alone") +
            replay_text(result);
   }
-  if (failed.empty() || !is_application)
+  if (failed.empty() || (!is_application && run.plan.system.known.empty()))
     return next_line(
         "open the report in a browser. To report the bug, run `ordeal shrink` and `ordeal export` on the "
         "run's folder");

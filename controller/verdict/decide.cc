@@ -62,6 +62,12 @@ void judge_coverage(const Plan& plan, const HistoryTable& history, const RealEvi
                     RunSummary& summary) {
   judge_expectations(real.fitted, summary);
   require_records(real, summary.vacuous);
+  // A load that went past the application has left all of it unchecked.
+  if (const auto missed = std::ranges::find(summary.unchecked, "wrong-entry", &Unchecked::code);
+      missed != summary.unchecked.end()) {
+    summary.vacuous.emplace_back("wrong-entry", missed->text);
+    summary.unchecked.erase(missed);
+  }
   append_all(summary.unchecked, unchecked_by_fitting(plan, real));
   judge_faults(plan, real.has_peer_traffic, report::faults_of(history), summary);
   if (plan.maelstrom) judge_maelstrom_load(plan, real.maelstrom, summary.vacuous);

@@ -78,10 +78,13 @@ class KnownSymptoms {
 
   /// Why the run does not show that the known symptoms were the only ones. None: it does.
   [[nodiscard]] std::optional<std::string> doubt() const {
+    if (facts_.plan.stop_at_violation)
+      return "the load ends at the first violation, also at a known one. Leave that round out with --skip, "
+             "or "
+             "run without --stop-at-violation and --inspect";
     if (decision_.restart_hides_answers)
       return "an answer was wrong after Ordeal's own restart, and its checker looked no further. Leave out "
-             "the "
-             "round with the known outage by --skip";
+             "the round with the known outage by --skip";
     for (const RoundResult& round : rounds_) {
       for (const RoundAnomaly& anomaly : round.anomalies) {
         const std::string symptom = terminal_text(report::symptom_of(anomaly.code));

@@ -351,7 +351,24 @@ Faults check_cores(const SourceFile& file) {
   return faults;
 }
 
+/// Keeps their line breaks. A script in one has braces and quotes of its own.
+static std::string without_raw_strings(std::string text) {
+  for (std::size_t at = 0; (at = text.find("R\"", at)) != std::string::npos; at += 2) {
+    const std::size_t open = text.find_first_of("(\" \n", at + 2);
+    if (open == std::string::npos || text[open] != '(') continue;
+    if (at > 0 && (std::isalnum(static_cast<unsigned char>(text[at - 1])) != 0 || text[at - 1] == '"'))
+      continue;
+    const std::string close = ")" + text.substr(at + 2, open - at - 2) + '"';
+    const std::size_t end = text.find(close, open);
+    if (end == std::string::npos) break;
+    const std::size_t size = end + close.size() - at;
+    text.replace(at, size, "\"\"" + std::string(std::ranges::count(text.substr(at, size), '\n'), '\n'));
+  }
+  return text;
+}
+
 std::vector<LongFunction> long_functions(const SourceFile& file) {
+  const std::string text = without_raw_strings(file.text);
   std::vector<LongFunction> found;
   std::vector<bool> containers;  // the braces that are open, outermost first
   std::string head;              // code since the last ; { or }
@@ -360,7 +377,7 @@ std::vector<LongFunction> long_functions(const SourceFile& file) {
   std::size_t depth_inside = 0;  // braces open inside the current function; 0: not in one
   bool in_comment = false;
   std::size_t number = 0;
-  for (const std::string_view line : lines_of(file.text)) {
+  for (const std::string_view line : lines_of(text)) {
     ++number;
     if (has_prefix(line, "#")) continue;
     for (const char c : code_of(line, in_comment)) {

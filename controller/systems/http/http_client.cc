@@ -177,6 +177,7 @@ std::string get_with(void* easy, const Settings& settings, const std::string& ad
 bool says_starting(const std::string& page) {
   constexpr std::size_t kWordsMax = 40;
   const std::string lower = ascii_lower(page);
+  if (lower.find(R"("starting":)") != std::string::npos) return false;  // It only names a member of JSON.
   std::string shown;
   for (std::size_t at = 0; at < lower.size(); ++at) {
     const std::string_view rest = std::string_view(lower).substr(at);

@@ -128,6 +128,12 @@ TEST(Known, TheRestOfTheRunMustBeValid) {
   EXPECT_EQ(record.vacuous.at(0).code, VacuousReason::kTooFewOperations);
 }
 
+TEST(Known, ALoadThatStopsAtAKnownSymptomProvesNothingAboutTheRest) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs, {{"kill db", "half-done write", "later"}});
+  scenario.plan.stop_at_violation = true;
+  EXPECT_EQ(verdict_of_shop(scenario).exit_code, 2);
+}
+
 TEST(Known, AnOutageThatEndsTheLoadLeavesTheOtherRoundsUnproven) {
   ShopScenario scenario = shop_in_rounds(Trait::kLoginsStayDown, {{"kill db", "partial recovery", "later"}});
   scenario.plan.system.is_attached = true;

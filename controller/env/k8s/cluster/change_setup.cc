@@ -37,7 +37,7 @@ Async<Status> PlannedChange::remove_supervisors(std::vector<WorkloadName> worklo
   if (supervised_.empty()) co_return Status();
   const Status settled = co_await await_workloads();
   // What the old pods have lost must not pass for the baseline.
-  if (settled.ok()) co_await api_.pause(ServiceRoutes::kRemovalDelay);
+  if (settled.ok()) co_await api_.pause(ServiceRoutes::kRemovalDelay + seconds(1));
   co_return settled;
 }
 
