@@ -35,6 +35,7 @@ constexpr Duration kSlowCountsMax = seconds(20);
 constexpr Duration kSlowCount = seconds(1);
 /// A round waits for unusual values only while their number falls at least this often.
 constexpr Duration kValuesStill = seconds(5);
+constexpr std::size_t kMarksAlwaysRead = 2;  ///< the oldest and the newest
 
 class MarkCounts final : public CommandWatch {
  public:
@@ -115,7 +116,11 @@ class MarkCounts final : public CommandWatch {
                            : stage_ == Stage::kBaseline ? at(now.monotonic)
                                                         : at(wait_->began);
     std::vector<std::int64_t> marks = stage_ == Stage::kRows ? examples() : footprints_.marks_to_read(fresh);
-    if (stage_ == Stage::kFinal && marks.empty()) marks = differences_.marks_to_read();
+    if (stage_ == Stage::kFinal && marks.size() <= kMarksAlwaysRead) {
+      for (const std::int64_t number : differences_.marks_to_read()) {
+        if (std::ranges::count(marks, number) == 0) marks.push_back(number);
+      }
+    }
     request["marks"] = Value::List(marks.begin(), marks.end());
     request["shows_rows"] = stage_ == Stage::kRows;
     ask(kCountMarks, std::move(request), kCountTimeout, now, output);
@@ -447,7 +452,7 @@ class MarkCounts final : public CommandWatch {
   [[nodiscard]] bool owes_soft_reads() const {
     return differences_.is_soft(kReadPlace) && !footprints_.right().contains(kReadPlace) &&
            footprints_.baseline_now().contains(kReadPlace) &&
-           !footprints_.marks_to_read(at(wait_->began)).empty();
+           footprints_.marks_to_read(at(wait_->began)).size() > kMarksAlwaysRead;
   }
 
   void conclude(MonotonicTime now, RunOutput& output) {
@@ -468,7 +473,7 @@ class MarkCounts final : public CommandWatch {
       if (!is_late) return;
       tally_.blame("marks-uncounted", fmt::format("`read` did not get through {}", plural(unseen, "mark")));
       stage_ = Stage::kDone;
-    } else if (wrong == 0 && (owes_soft_reads() || (unusual > 0 && !is_late))) {
+    } else if (wrong == 0 && (owes_soft_reads() || unusual > 0) && !is_late) {
       if (wait_->counted >= wait_->began + kFinalStill && !std::exchange(has_told_values_, true))
         output.notes.push_back(fmt::format(
             "some writes differ from the first ones. Waiting for work in the background, for at least {}",
