@@ -235,7 +235,7 @@ bool Examiner::serves_as_before() const {
 
 CommandWatch::Progress Examiner::judge_round() const {
   using Progress = CommandWatch::Progress;
-  if (invariant_.holds_load()) return Progress::kOpen;
+  if (invariant_.is_due()) return Progress::kOpen;
   if (commands_)
     return counts_marks(plan_) && judges_written_rounds(plan_) ? commands_->progress() : Progress::kSettled;
   if (!round_reads_.is_over()) return Progress::kOpen;

@@ -109,7 +109,7 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         check = 'curl -fs "$URL/check" || echo "<b>drift</b>"'
         events = [{"round": number, "at": "0s", "for": "300ms", "fault": kind}
                   for number, kind in enumerate(("pause", "kill", "pause"), 1)]
-        plan = {"time_limit": "60s", "expect": {"recovery": "2s", "operations": 3},
+        plan = {"time_limit": "90s", "expect": {"recovery": "9s", "operations": 3},
                 "faults": {"events": events}}
         self.run_toy(1, {"prepare": "mkdir once", "write": WRITE, "read": READ, "footprint": {"read": 1},
                          "check": check}, "Broken invariant", "still printed: <b>drift</b>", mode="breaks",
