@@ -289,7 +289,8 @@ class ComposeReader {
       if (what.empty()) continue;
       const std::string target = os::text_at(mount, "/target");
       refuse_power(name, path_of_volume(name, target), fmt::format("mounts {}, {}", source, what), target);
-      obstacles_[name].serves_machine = true;
+      // An application may use a device, such as a graphics card, for its own work.
+      if (!source.starts_with("/dev/")) obstacles_[name].serves_machine = true;
     }
   }
 

@@ -173,6 +173,13 @@ void replace_storage(Objects& objects, std::vector<std::string>& notes) {
       if (const std::string claim = os::text_at(volume, "/persistentVolumeClaim/claimName"); !claim.empty())
         wanted[claim] = "the existing claim " + claim;
       const std::string path = os::text_at(volume, "/hostPath/path") + os::text_at(volume, "/nfs/path");
+      if (os::text_at(volume, "/hostPath/path") == "/dev/shm") {
+        volume.as_object().erase("hostPath");
+        volume.as_object()["emptyDir"] = json::object{{"medium", "Memory"}};
+        notes.push_back(terminal_text(object_name(object)) +
+                        " gets a /dev/shm of its own, in place of its machine's");
+        continue;
+      }
       if (path.empty() || mounts_the_machine(volume)) continue;
       const std::string claim = fmt::format("fresh-{:x}", std::hash<std::string>()(path));
       wanted[claim] = "the folder " + path;

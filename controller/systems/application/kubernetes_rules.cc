@@ -251,11 +251,12 @@ class ObjectRules {
     std::size_t index = 0;
     for (const json::value& volume : os::list_at(spec, "/volumes")) {
       const std::string path = fmt::format("{}volumes[{}]", top, index++);
+      const std::string folder = os::text_at(volume, "/hostPath/path");
       for (const auto& member : os::object_at(volume, "")) {
         if (!kPrivateVolumes.contains(std::string(member.key())))
           refuse_power(object, path, fmt::format("mounts a volume of the type {}", std::string(member.key())),
                        os::text_at(volume, "/name"),
-                       !why_not_copied(os::text_at(volume, "/hostPath/path")).empty());
+                       !why_not_copied(folder).empty() && !folder.starts_with("/dev/"));
       }
     }
     for (const std::string list : {"initContainers", "containers"}) {

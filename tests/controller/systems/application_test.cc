@@ -145,6 +145,18 @@ TEST(ComposeFile, AServiceThatNamesItsStoreIsNotLeftOutForItsSocket) {
   EXPECT_THAT(all.dispensable, ElementsAre("web:/e.sock"));
 }
 
+TEST(ComposeFile, AServiceWithADeviceLosesOnlyThatMount) {
+  const Application all = of_services(R"("docs": {"expose": ["80"]},
+      "api": {"expose": ["80"], "volumes": [{"type": "bind", "source": "/dev/dri", "target": "/dev/dri"}]})");
+  EXPECT_THAT(all.dispensable, ElementsAre("api:/dev/dri"));
+}
+
+TEST(Manifests, GetSharedMemoryOfTheirOwn) {
+  const Application copy = of_manifests(deployment_with("volumes: [{name: a, hostPath: {path: /dev/shm}}]"));
+  EXPECT_EQ(copy.refusal, "");
+  EXPECT_THAT(copy.components.at(0).spec, HasSubstr(R"([{"name":"a","emptyDir":{"medium":"Memory"}}])"));
+}
+
 TEST(Manifests, OneFixedNamespaceBecomesTheCopys) {
   const std::string objects =
       "kind: Namespace\nmetadata: {name: shop}\n---\nkind: Service\nmetadata: {name: db, namespace: "
