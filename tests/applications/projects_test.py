@@ -11,7 +11,7 @@ from shop import NO_FAULTS, Shop, shell
 
 SERVER = '''
 """GET and POST call each of CALLS. A call that fails is repeated RETRIES times. GET prints the posts."""
-import http.server, os, socketserver, time, urllib.request
+import http.server, os, socketserver, sqlite3, time, urllib.request
 ready = time.time() + int(os.environ.get("STARTS_FOR", 0))
 inbox = []
 def call(url, body):
@@ -31,6 +31,10 @@ class Handler(http.server.BaseHTTPRequestHandler):
                     call(url, body)
                 if body and not (self.path == "/once" and body in inbox):
                     inbox.append(body)
+                if body and "ROWS" in os.environ:
+                    with sqlite3.connect(os.environ["ROWS"]) as rows:
+                        rows.execute("create table if not exists orders (body text)")
+                        rows.execute("insert into orders values (?)", [body.decode()])
                 text = "ok" if body else str(inbox)
         except OSError:
             status = 502
@@ -72,8 +76,9 @@ class Project(Shop):
     def run_shop(self, expected, plan=None):
         return " ".join(super().run_shop(expected, plan).split())
 
-    def init_mailer(self, path):
-        self.init({"web": server(["8080:8080"], CALLS=f"http://api.mail.test:8080/{path}", RETRIES=1),
+    def init_mailer(self, path, **environment):
+        self.init({"web": server(["8080:8080"], CALLS=f"http://api.mail.test:8080/{path}", RETRIES=1,
+                                 **environment),
                    "mail": server()},
                   "stand_ins: {mail: api.mail.test}\ncommands:\n  write: curl -fsS $URL -d $MARK\n"
                   "  read: curl -fsS $MAIL_ADDRESS:8080\n")
@@ -95,7 +100,7 @@ class Short(Project):
         self.assertIn("leaves out proxy, web:cap_add", said)
         said = self.run_shop(0, BRIEF)
         self.assertIn("tried to reach: pay.test (web). ", said)
-        self.assertIn("replaces the external volume kept", said)
+        self.assertIn("replaces your volume kept", said)
         self.assertNotIn("labels", said)
         self.assertEqual(in_own_volume("ls /data; cat /data/rows"), "rows\nmine\n")
         self.assertFalse(Path("/dev/shm/of-a-copy").exists())
@@ -118,6 +123,12 @@ class Long(Project):
         self.assertRegex(said, r"the count is 2 instead of 1.*footprint: \{read: 1\}")
         self.system.write_text(self.system.read_text() + "  footprint: {read: 1}\n")
         self.run_shop(1, LOST_REPLIES)
+
+    def test_doubled_mail_differs_beside_a_database(self):
+        self.init_mailer("always", ROWS="/data/orders.db")
+        said = self.run_shop(0, LOST_REPLIES.replace("5}", "5, recovery: 8s}"))
+        self.assertIn("each write leaves 1 in orders", said)
+        self.assertIn("the count is 2 instead of 1", said)
 
     def test_idempotent_mailer_passes_the_default_plan(self):
         self.init_mailer("once")

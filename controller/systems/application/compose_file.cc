@@ -341,8 +341,7 @@ class ComposeReader {
         refuse(name, key, "mounts a subpath of a volume, which a copy does not support");
       } else if ((os::flag_at(volume, "/external") || !os::object_at(volume, "/driver_opts").empty()) &&
                  replaced_.insert(source).second) {
-        application_.notes.push_back("a fresh, empty volume replaces the external volume " +
-                                     terminal_text(source));
+        application_.notes.push_back("a fresh, empty volume replaces your volume " + terminal_text(source));
       }
     }
     for (const std::string kind : {"secrets", "configs"}) {

@@ -115,7 +115,7 @@ TEST(ComposeFile, ReplacesWhatAFreshPrivateThingCanDo) {
       R"(, "volumes": {"old": {"external": true}})");
   EXPECT_EQ(copy.refusal, "");
   EXPECT_THAT(copy.components[0].spec, Not(HasSubstr("/dev/shm")));
-  EXPECT_THAT(copy.notes, ElementsAre(HasSubstr("/dev/shm of its own"), HasSubstr("external volume old")));
+  EXPECT_THAT(copy.notes, ElementsAre(HasSubstr("/dev/shm of its own"), HasSubstr("your volume old")));
 }
 
 TEST(ComposeFile, ANeededServiceLosesOnlyItsPowerOverTheMachine) {
