@@ -289,7 +289,8 @@ class ComposeReader {
       if (what.empty()) continue;
       const std::string target = os::text_at(mount, "/target");
       refuse_power(name, path_of_volume(name, target), fmt::format("mounts {}, {}", source, what), target);
-      obstacles_[name].serves_machine = true;
+      // An application may use a device, such as a graphics card, for its own work.
+      if (!source.starts_with("/dev/")) obstacles_[name].serves_machine = true;
     }
   }
 
@@ -340,8 +341,7 @@ class ComposeReader {
         refuse(name, key, "mounts a subpath of a volume, which a copy does not support");
       } else if ((os::flag_at(volume, "/external") || !os::object_at(volume, "/driver_opts").empty()) &&
                  replaced_.insert(source).second) {
-        application_.notes.push_back("a fresh, empty volume replaces the external volume " +
-                                     terminal_text(source));
+        application_.notes.push_back("a fresh, empty volume replaces your volume " + terminal_text(source));
       }
     }
     for (const std::string kind : {"secrets", "configs"}) {

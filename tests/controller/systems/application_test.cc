@@ -115,7 +115,7 @@ TEST(ComposeFile, ReplacesWhatAFreshPrivateThingCanDo) {
       R"(, "volumes": {"old": {"external": true}})");
   EXPECT_EQ(copy.refusal, "");
   EXPECT_THAT(copy.components[0].spec, Not(HasSubstr("/dev/shm")));
-  EXPECT_THAT(copy.notes, ElementsAre(HasSubstr("/dev/shm of its own"), HasSubstr("external volume old")));
+  EXPECT_THAT(copy.notes, ElementsAre(HasSubstr("/dev/shm of its own"), HasSubstr("your volume old")));
 }
 
 TEST(ComposeFile, ANeededServiceLosesOnlyItsPowerOverTheMachine) {
@@ -143,6 +143,18 @@ TEST(ComposeFile, AServiceThatNamesItsStoreIsNotLeftOutForItsSocket) {
       "web": {"environment": {"ROWS": "db:5432"},
               "volumes": [{"type": "bind", "source": "/e.sock", "target": "/e.sock"}]})");
   EXPECT_THAT(all.dispensable, ElementsAre("web:/e.sock"));
+}
+
+TEST(ComposeFile, AServiceWithADeviceLosesOnlyThatMount) {
+  const Application all = of_services(R"("docs": {"expose": ["80"]},
+      "api": {"expose": ["80"], "volumes": [{"type": "bind", "source": "/dev/dri", "target": "/dev/dri"}]})");
+  EXPECT_THAT(all.dispensable, ElementsAre("api:/dev/dri"));
+}
+
+TEST(Manifests, GetSharedMemoryOfTheirOwn) {
+  const Application copy = of_manifests(deployment_with("volumes: [{name: a, hostPath: {path: /dev/shm}}]"));
+  EXPECT_EQ(copy.refusal, "");
+  EXPECT_THAT(copy.components.at(0).spec, HasSubstr(R"([{"name":"a","emptyDir":{"medium":"Memory"}}])"));
 }
 
 TEST(Manifests, OneFixedNamespaceBecomesTheCopys) {
