@@ -2,6 +2,7 @@
 
 #include "controller/campaign/finish.h"
 #include "controller/env/namespaces.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/report/encode.h"
 #include "controller/report/node_names.h"
 

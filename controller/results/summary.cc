@@ -86,8 +86,8 @@ std::string results_markdown(std::string_view command, int exit_code, const Resu
   std::vector<const CommandResult*> results;
   results.reserve(record.results.size());
   for (const TimedResult& timed : record.results) results.push_back(&timed.result);
-  std::ranges::stable_partition(results,
-                                [](const CommandResult* each) { return each->exit_code != kExitValid; });
+  std::stable_partition(results.begin(), results.end(),
+                        [](const CommandResult* each) { return each->exit_code != kExitValid; });
   for (std::size_t i = 0; i < std::min(results.size(), kSummaryResultsMax); ++i)
     out += markdown_result(*results[i]);
   if (results.size() > kSummaryResultsMax)

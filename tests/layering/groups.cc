@@ -27,6 +27,7 @@ constexpr std::array kMembers = {
     Member{"controller/learn", Group::kApplication},
     Member{"controller/report/experiments", Group::kApplication},
     Member{"controller/reproduce", Group::kApplication},
+    Member{"controller/serve", Group::kApplication},
     Member{"controller/search", Group::kApplication},
     Member{"controller/shards", Group::kApplication},
     Member{"controller/ticks", Group::kApplication},
@@ -44,7 +45,6 @@ constexpr std::array kMembers = {
     Member{"controller/player", Group::kOutput},
     Member{"controller/report", Group::kOutput},
     Member{"controller/results", Group::kOutput},
-    Member{"controller/serve", Group::kOutput},
     Member{"controller/store", Group::kOutput},
     Member{"controller/svg", Group::kOutput},
 };

@@ -430,7 +430,7 @@ class ComposeCopy final : public Cluster {
   Status prepare() {
     std::map<NodeId, std::string> ended;
     StartWatch start = watch_start();
-    const Status done = application_.prepare([&](const std::string& name) -> Result<StartingComponent> {
+    Status done = application_.prepare([&](const std::string& name) -> Result<StartingComponent> {
       for (Member& member : members_) {
         if (Status advanced = advance(member); !advanced.ok()) return advanced.error();
       }

@@ -71,7 +71,7 @@ std::string ran_on_words(const Experiment& experiment, const Results& results) {
 }
 
 std::string standing_sentences(const Experiment& experiment, const Results& results) {
-  const std::string ran = fmt::format("Ran on {}.", ran_on_words(experiment, results));
+  std::string ran = fmt::format("Ran on {}.", ran_on_words(experiment, results));
   switch (outcome_of(experiment, results.leading()->answer)) {
     case Outcome::kConfirmed:
       return ran + " This agrees with the episode.";

@@ -162,7 +162,8 @@ class ComposeReader {
         application_.dispensable.insert(name);
         continue;
       }
-      for (const std::string& part : obstacles.parts) application_.dispensable.insert(name + ":" + part);
+      for (const std::string& part : obstacles.parts)
+        application_.dispensable.insert(fmt::format("{}:{}", name, part));
     }
   }
 

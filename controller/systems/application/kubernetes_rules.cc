@@ -193,7 +193,8 @@ class ObjectRules {
         application_.dispensable.insert(workload);
         continue;
       }
-      for (const std::string& part : obstacles.parts) application_.dispensable.insert(name + ":" + part);
+      for (const std::string& part : obstacles.parts)
+        application_.dispensable.insert(fmt::format("{}:{}", name, part));
     }
   }
 

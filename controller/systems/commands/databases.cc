@@ -245,6 +245,7 @@ Status Databases::check_statements(const Settings& settings) const {
     };
     if (tables.contains(place) || std::ranges::any_of(sources_, may_have)) return {};
     std::vector<std::string_view> names;
+    names.reserve(tables.size());
     for (const auto& each : tables) names.emplace_back(each.first);
     return invalid_argument(fmt::format("`{}` has '{}', which is neither a table nor `read`{}", key,
                                         terminal_text(place), did_you_mean(place, names)));

@@ -49,8 +49,8 @@ class PostgresReader final : public SqlReader {
       // A pooler beside the server would show the same rows again.
       if (!all.empty()) continue;
       Result<std::vector<Database>> databases = log_in({container, this, "", endpoint});
-      if (databases.ok()) all = *std::move(databases);
       if (!databases.ok() && refusal.message.empty()) refusal = databases.error();
+      if (databases.ok()) all = *std::move(databases);
     }
     if (all.empty() && !refusal.message.empty()) return refusal;
     return all;

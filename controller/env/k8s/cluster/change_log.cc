@@ -45,14 +45,14 @@ void ChangeLog::take(const std::vector<ServiceRequest>& requests) {
     ++(is_baseline ? facts_.sent_before : request.kept ? facts_.sent_kept : facts_.sent_new);
     has_served_ = has_served_ || request.error.empty();
     if (request.error.empty()) continue;
-    auto recent = facts_.losses | std::views::reverse | std::views::take_while([&](const ServiceLoss& loss) {
-                    return loss.ended_ms > ended_ms - kBurstMs;
-                  });
-    const auto same = std::ranges::find_if(recent, [&](const ServiceLoss& loss) {
+    const auto older =
+        std::find_if(facts_.losses.rbegin(), facts_.losses.rend(),
+                     [&](const ServiceLoss& loss) { return loss.ended_ms <= ended_ms - kBurstMs; });
+    const auto same = std::find_if(facts_.losses.rbegin(), older, [&](const ServiceLoss& loss) {
       return loss.error == request.error && loss.kept == request.kept &&
              (is_baseline || loss.ended_ms >= facts_.from_ms);
     });
-    if (same != recent.end()) {
+    if (same != older) {
       ++same->count;
     } else {
       facts_.losses.push_back(

@@ -347,7 +347,7 @@ class ApplicationCopy final : public SupervisedPods {
 
   /// The supervisor or the kubelet starts a program again that ends meanwhile.
   Status prepare() {
-    const Status done = options_.system.application->prepare([&](const std::string& name) {
+    Status done = options_.system.application->prepare([&](const std::string& name) {
       static_cast<void>(deaths());  // Ignored: one that goes on ending fails the start later.
       const Status fit = interrupts() > 0 ? not_yet("interrupted") : obstacles_.look(*watch_);
       const Member& member =
