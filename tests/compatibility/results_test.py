@@ -180,7 +180,7 @@ class Experiments(Compared):
                 figures = {path: one for path, one in plain_values(old).items()
                            if path.startswith(".environments.") and ".findings." not in path}
                 self.assert_values_kept(figures, plain_values(new))
-                self.assertTrue("supported" in (self.folder / folder / "report.html").read_text().lower())
+                self.assertTrue("</span>Yes</p>" in (self.folder / folder / "report.html").read_text())
                 self.assertIn(f"{folder.parent.name}/{folder.name}/report.html", index)
 
     def test_an_experiment_of_another_build_is_judged_on_request(self):
@@ -264,7 +264,7 @@ class Release04(Compared):
     def test_published_results_still_count(self):
         listed = self.ordeal("claims", "list", "--folder", "claims").stdout
         for name in "byzantine-survives-fewer-crashes", "collapse-needs-no-fault":
-            self.assertRegex(listed, rf"{name}: confirmed .*published")
+            self.assertRegex(listed, rf"{name}: .*\n    (Yes|No|It depends).* This agrees with the episode")
 
     def test_lessons_keep_their_numbers_and_their_old_files_are_read(self):
         files = list(self.release.glob("lessons/*/lesson.yaml"))

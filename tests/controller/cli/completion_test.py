@@ -52,8 +52,8 @@ class Answers(Case):
         self.assertIn(f"allowed: {', '.join(self.offered('maelstrom test --nemesis '))}\n", error)
 
     def test_claims_and_episodes(self):
-        claims = re.findall(r"(?m)^ {4}([a-z0-9-]+): ", self.ordeal("claims", "list").stdout)
-        self.assertEqual(set(self.offered("claims run pick-two ")), set(claims) - {"related", "example"})
+        claims = re.findall(r"(?m)^ {2}([a-z0-9-]+): ", self.ordeal("claims", "list").stdout)
+        self.assertEqual(set(self.offered("claims run pick-two ")), set(claims))
         self.assertIn("S1.E12", self.offered("claims run --episode S1"))
 
     def test_the_word_is_understood_in_its_place(self):
