@@ -34,10 +34,10 @@ class DailyUse(Application):
         lists = [("ps", "--all"), ("network", "ls"), ("volume", "ls")]
         return "".join(shell("docker", *each, "--quiet", "--filter=label=ordeal.run") for each in lists)
 
-    def inspect(self):
+    def inspect(self, *flags):
         """Returns the waiting run, and what it has said."""
         run = self.enterContext(subprocess.Popen(
-            [ORDEAL, *RUN, "--inspect"], cwd=self.folder, env={**os.environ, **LOSSY}, text=True,
+            [ORDEAL, *RUN, "--inspect", *flags], cwd=self.folder, env={**os.environ, **LOSSY}, text=True,
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT))
         self.addCleanup(run.kill)
         said = ""
@@ -50,7 +50,7 @@ class DailyUse(Application):
 
 class Short(DailyUse):
     def test_a_shell_opens_after_the_failed_round_and_a_kill_leaves_nothing(self):
-        run, said = self.inspect()
+        run, said = self.inspect("--only", "kill worker")
         self.assertIn("Half-done write", said)
         self.assertNotIn("pause web", said)
         words = shlex.split(re.search(r"(?m)^  db-1 at [\d.]+ +(.*)", said)[1])
@@ -63,7 +63,8 @@ class Short(DailyUse):
 
 class Long(DailyUse):
     def test_an_interrupt_ends_the_inspection_with_the_verdict(self):
-        run, _ = self.inspect()
+        run, said = self.inspect()
+        self.assertNotIn("pause web", said)
         run.send_signal(signal.SIGINT)
         self.assertIn("verdict: invalid", run.stdout.read())
         self.assertEqual((run.wait(), self.leftovers()), (1, ""))
