@@ -49,8 +49,9 @@ def measure(ordeal: Path, container: str, folder: Path, add_marks: list[list[str
     settings = {"mark_prefix": "mkabcde", "scratch": str(folder),
                 "containers": [{"component": "db", "node": "n1", "exec": inside}]}
     (folder / "settings").write_text(json.dumps(settings))
-    whole = {"all_tables": True, "last": 8}
-    recent = {"places": ["orders", "invoices"][:1 + ("keys" in sys.argv[2])], "last": WRITES}
+    whole: dict[str, object] = {"all_tables": True, "last": 8}
+    places = ["orders", "invoices"][:1 + ("keys" in sys.argv[2])]
+    recent: dict[str, object] = {"places": places, "last": WRITES}
     stages = [[whole, whole, {**whole, "surveys": True}, whole],
               [recent] * 2 * ROUNDS + [{**recent, "all_tables": True, "all_rows": True, "surveys": True}]]
     costs = []
