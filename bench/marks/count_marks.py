@@ -52,8 +52,9 @@ def measure(ordeal: Path, container: str, folder: Path, add_marks: list[list[str
     whole: dict[str, object] = {"all_tables": True, "last": 8}
     places = ["orders", "invoices"][:1 + ("keys" in sys.argv[2])]
     recent: dict[str, object] = {"places": places, "last": WRITES}
-    stages = [[whole, whole, {**whole, "surveys": True}, whole],
-              [recent] * 2 * ROUNDS + [{**recent, "all_tables": True, "all_rows": True, "surveys": True}]]
+    stages: list[list[dict[str, object]]] = [
+        [whole, whole, {**whole, "surveys": True}, whole],
+        [recent] * 2 * ROUNDS + [{**recent, "all_tables": True, "all_rows": True, "surveys": True}]]
     costs = []
     with subprocess.Popen([ordeal, "command-client", folder / "settings"], text=True, stdin=subprocess.PIPE,
                           stdout=subprocess.PIPE) as client:
