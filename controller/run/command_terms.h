@@ -15,7 +15,6 @@ inline constexpr const char* kTestCommand = "test";
 inline constexpr const char* kFootprintsChecker = "footprints";
 inline constexpr const char* kTestChecker = "test-command";
 inline constexpr const char* kCheckCommand = "check";
-inline constexpr const char* kInvariantChecker = "invariant";
 
 // Further requests. A write without a value gets a mark that nobody counts.
 inline constexpr const char* kSetUpAgain = "setup-again";
