@@ -111,7 +111,7 @@ class TestScript(Checkout):
         self.assertIn("FAILED: the parts style bench, which ended", self.shell("./test k8s style bench", 1))
 
     def test_each_part_runs_once_and_has_a_line_in_the_summary(self):
-        summary = self.shell("./test --deep").split("=== time\n")[1]
+        summary = self.shell("./test --deep tsan asan-core").split("=== time\n")[1]
         for name, call in [("style", "style \n"), ("linters' tests", "style_test.py"),
                            ("bench", "run --check"), ("archive", "use_archive"),
                            ("slow", "-L ^slow$"), ("threads, TSan", "-L ^threads$"),
@@ -128,6 +128,11 @@ class TestScript(Checkout):
         for failing in ["-L ^unit$", "style", "tests_integration", "-L ^docker$", "-L ^threads$"]:
             self.assertIn("FAILED: ", self.shell(".ci/run", 1, FAIL=failing))
             self.assertIn("-L ^core$", self.calls)
+
+    def test_a_slow_machine_skips_the_sanitizers_and_says_so(self):
+        self.assertIn("skipped: the sanitizers", self.shell(".ci/run", SECONDS="2400"))
+        self.assertIn("-L ^slow$", self.calls)
+        self.assertNotIn("-L ^core$", self.calls)
 
     def test_skips_are_listed_last_with_their_reasons(self):
         self.stand_in("tests/k8s/campaigns", "echo 'skipped: the lab needs root' >&2; exit 77")

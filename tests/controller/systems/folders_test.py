@@ -245,7 +245,7 @@ class Starting(FolderTest):
     def test_a_setup_that_fails_is_shown_and_can_be_interrupted(self):
         self.describe(self.REFUSED)
         process = self.start_run()
-        self.read_until(process, '"error": "refused')
+        self.read_until(process, "the last answer: refused")
         process.send_signal(signal.SIGINT)
         self.finish(process, 2, "interrupted while setting up toy")
 
