@@ -30,7 +30,8 @@ constexpr Duration kFinalStill = seconds(3);
 /// By then the load has made writes that can overtake those of the round.
 constexpr Duration kHoldAfter = milliseconds(1500);
 constexpr Duration kHeldWriteGap = seconds(2);
-/// Counts between the faults stop once they have taken this long, if even the fastest was slow.
+/// Counts between the faults stop once they have taken this long, if even the fastest was slow. They go on
+/// with --inspect, which must know of a failed round before the next fault.
 constexpr Duration kSlowCountsMax = seconds(20);
 constexpr Duration kSlowCount = seconds(1);
 /// A round waits for unusual values only while their number falls at least this often.
@@ -196,7 +197,7 @@ class MarkCounts final : public CommandWatch {
     if (stage_ == Stage::kLoad) {
       if (progress_ != Progress::kOpen || footprints_.write(footprints_.newest()).began < at(healed_at_))
         return;
-      if (fastest_count_ > kSlowCount && counting_time_ > kSlowCountsMax)
+      if (fastest_count_ > kSlowCount && counting_time_ > kSlowCountsMax && !plan_.is_inspected)
         return settle(false, now.monotonic, output);
       if (!wait_) wait_ = Wait{now.monotonic};
       if (holds_load(now.monotonic) && now.monotonic > last_write_ + kHeldWriteGap) write(now, output);

@@ -150,6 +150,9 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   std::string apart = builder.figure("excused") > 0 ? ", apart from those that Ordeal's own restart hit" : "";
   if (const std::int64_t pending = footprints.count_pending(history.time(settled.back())); pending > 0)
     apart += fmt::format(", except for the last {}, which never showed", report::count_words(pending));
+  if (std::ranges::any_of(shown.differing,
+                          [&](const auto& place) { return footprints.checked().contains(place); }))
+    apart += ", except for those that differ";
   Finding finding = std::move(builder).finish(fmt::format(
       "each of {} acknowledged writes left {}{}", acknowledged, footprint_text(footprints.checked()), apart));
   if (!totals.empty())

@@ -166,10 +166,11 @@ ShownDifferences judge_differences(const RoundFacts& facts, const Footprints& fo
       return each.number < 1 || each.number > footprints.last_number();
     });
     if (found.writes.empty()) continue;
-    if (found.column.empty()) told.places.insert(found.place);
+    if (found.column.empty()) told.differing.insert(found.place);
     if (found.is_stated) accuse_difference(facts, footprints, found, builder);
     if (!found.is_stated) by_place[found.place].push_back(shown.emplace_back(found));
   }
+  told.places = told.differing;
   for (const auto& [place, count] : counts_in(line.member("statement").find("footprint")))
     told.places.insert(place);
   const std::vector<TimedAnomaly> violations = time_differences(facts, /*are_stated=*/true);

@@ -10,6 +10,7 @@ namespace ordeal::verdict {
 
 struct ShownDifferences {
   std::set<std::string> places;     ///< that were compared, and are told of
+  std::set<std::string> differing;  ///< those in which some write left another count
   std::vector<std::string> totals;  ///< of the violations: "4 have a wrong value"
 };
 /// Adds the violations, and the details `differences`, `rules` and `ignore`.

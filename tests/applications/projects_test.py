@@ -121,6 +121,7 @@ class Long(Project):
         self.init_mailer("always")
         said = self.run_shop(0, LOST_REPLIES)
         self.assertRegex(said, r"the count is 2 instead of 1.*footprint: \{read: 1\}")
+        self.assertIn("except for those that differ", self.stored("verdict.json"))
         self.system.write_text(self.system.read_text() + "  footprint: {read: 1}\n")
         self.run_shop(1, LOST_REPLIES)
 

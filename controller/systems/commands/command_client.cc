@@ -139,9 +139,10 @@ class CommandClient {
   [[nodiscard]] bool met_starting_page(const CommandShell& shell, const CommandResult& write) {
     if (!write.ok()) return false;
     const bool says_so = http_system::says_starting(write.batch.output);
-    const Result<http_system::Settings> http = http_settings();
-    starting_is_unusual_ = starting_is_unusual_ || !says_so ||
-                           (http.ok() && http_system::root_says_starting(*http, shell.address()));
+    Result<http_system::Settings> root = http_settings();
+    if (root.ok()) root->path = "/";
+    starting_is_unusual_ =
+        starting_is_unusual_ || !says_so || (root.ok() && http_system::says_starting(*root, shell.address()));
     return says_so && starting_is_unusual_;
   }
 
@@ -170,13 +171,22 @@ class CommandClient {
   }
 
   /// As the HTTP check does if the system has a `path`, and otherwise by a connection alone.
-  [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) const {
+  [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) {
     if (!settings_.options.contains("path"))
       return connect_to(CommandShell(settings_, request, environment_).address(),
                         settings_.options.at("port"), deadline - os::monotonic_now());
     Value get = request;
     set_detail(get, "f", http_system::kGetNode);
-    return detail_text(http_system::Client(http_settings()).answer(get), "error");
+    if (!http_) http_.emplace(http_settings());
+    return detail_text(http_->answer(get), "error");
+  }
+
+  /// A page that says so for half of the time for the start is taken for the ordinary one.
+  [[nodiscard]] bool awaits_starting_page(const CommandShell& shell, MonotonicTime end) const {
+    const Result<http_system::Settings> http = http_settings();
+    return settings_.options.contains("path") && http.ok() && http->text.empty() &&
+           os::monotonic_now() + settings_.start_limit / 2 < end &&
+           http_system::says_starting(*http, shell.address());
   }
 
   /// kInvalidArgument: trying again will not help.
@@ -212,6 +222,8 @@ class CommandClient {
       return status;
     if (settings_.workload == kTestCommand) {
       const std::string error = reach(request, std::min(end, os::monotonic_now() + seconds(5)));
+      if (error.empty() && awaits_starting_page(shell, end))
+        return Error{ErrorCode::kUnavailable, "the entry's page says that it is starting"};
       if (error.empty()) return {};
       return Error{ErrorCode::kUnavailable,
                    "the entry does not answer at the options `port` and `path`: " + error};
@@ -357,6 +369,7 @@ class CommandClient {
   std::string setup_error_;
   Value::List set_up_calls_;
   Value read_call_;
+  std::optional<http_system::Client> http_;
   bool starting_is_unusual_ = false;  ///< in the reply to a write
 };
 

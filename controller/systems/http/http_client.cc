@@ -26,6 +26,7 @@ namespace {
 
 constexpr std::size_t kBodyBytesMax = std::size_t{1} << 20U;
 constexpr std::size_t kReplyBytesMax = 2000;
+constexpr const char* kStartingError = "the page says that it is starting";
 
 struct Destination {
   std::string name;  ///< n1, or "the URL"
@@ -127,8 +128,6 @@ std::optional<Failure> get(CURL* easy, const Settings& settings, const Destinati
                                                                           : "path and status"};
   if (body.find(settings.text) == std::string::npos)
     return Failure{"the response lacks the expected text", "path and text"};
-  if (settings.text.empty() && says_starting(body))
-    return Failure{"the page says that it is starting", "path and text"};
   return std::nullopt;
 }
 
@@ -166,12 +165,19 @@ bool shows_service(const Settings& settings, long status) {
 
 }  // namespace
 
+bool StartingPages::is_one(const Settings& settings, const std::string& page) {
+  const bool says_so = settings.text.empty() && says_starting(page);
+  has_seen_other_ = has_seen_other_ || !says_so;
+  return says_so && has_seen_other_;
+}
+
 std::string get_with(void* easy, const Settings& settings, const std::string& address, Duration timeout,
-                     long& status) {
+                     StartingPages& starting, long& status) {
   std::string body;
-  return get(easy, settings, destination_of_node(settings, "", address), timeout, status, body)
-      .value_or(Failure())
-      .error;
+  const std::optional<Failure> failure =
+      get(easy, settings, destination_of_node(settings, "", address), timeout, status, body);
+  if (failure) return failure->error;
+  return starting.is_one(settings, body) ? kStartingError : "";
 }
 
 bool says_starting(const std::string& page) {
@@ -202,13 +208,12 @@ bool says_starting(const std::string& page) {
                                        has);
 }
 
-bool root_says_starting(Settings settings, const std::string& address) {
-  settings.path = "/";
+bool says_starting(const Settings& settings, const std::string& address) {
   long status = 0;
   std::string body;
-  const std::optional<Failure> failure =
-      get(settings, destination_of_node(settings, "", address), seconds(1), status, body);
-  return failure && says_starting(body);
+  // Ignored: such a page may have any status, and without a response there is no page.
+  static_cast<void>(get(settings, destination_of_node(settings, "", address), seconds(1), status, body));
+  return says_starting(body);
 }
 
 Value::Map Client::answer(const Value& request) {
@@ -224,7 +229,8 @@ Value::Map Client::answer(const Value& request) {
                                          nodes == nullptr ? std::string() : detail_text(*nodes, node));
   long status = 0;
   std::string body;
-  const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
+  std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
+  if (!failure && starting_.is_one(*settings_, body)) failure = Failure{kStartingError};
   Value::Map answer = succeeded();
   if (failure) answer = {{"type", failure->is_unanswered ? "info" : "fail"}, {"error", failure->error}};
   const std::string reply =
@@ -250,9 +256,12 @@ Value::Map Client::set_up(const Value& request) {
     std::string body;
     const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
     statuses.insert(status);
+    const bool may_wait = os::monotonic_now() < *first_setup_ + settings_->wait;
+    if (!failure && may_wait && settings_->text.empty() && says_starting(body))
+      return failed_with(
+          fmt::format("{}: {}. If it always does, state its words with --set text", to.name, kStartingError));
     if (!failure) continue;
-    if (os::monotonic_now() < *first_setup_ + settings_->wait)
-      return failed_with(fmt::format("{}: {}", to.name, failure->error));
+    if (may_wait) return failed_with(fmt::format("{}: {}", to.name, failure->error));
     const bool by_url = &to == &all.back() && !settings_->url.empty();
     return fatal_with(fmt::format(
         "{} does not answer GET {} as expected, before any fault: {}. {} If the service is still starting, "

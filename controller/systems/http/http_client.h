@@ -13,15 +13,25 @@
 
 namespace ordeal::http_system {
 
+/// Tells the page of a server that is starting from an ordinary page with such words, which never changes.
+class StartingPages {
+ public:
+  /// Takes the body of each expected response. A page counts once the server has also shown another.
+  [[nodiscard]] bool is_one(const Settings& settings, const std::string& page);
+
+ private:
+  bool has_seen_other_ = false;
+};
+
 /// One such GET with a handle of libcurl, which may keep its connection. Returns the error, or an empty text.
 /// `status` is set if a whole response came.
 [[nodiscard]] std::string get_with(void* easy, const Settings& settings, const std::string& address,
-                                   Duration timeout, long& status);
+                                   Duration timeout, StartingPages& starting, long& status);
 
 /// Whether the page says little more than that its server is starting.
 [[nodiscard]] bool says_starting(const std::string& page);
-/// The same for the page that the server at this address has at its root.
-[[nodiscard]] bool root_says_starting(Settings settings, const std::string& address);
+/// The same for the page that the server at this address has at the path of the settings.
+[[nodiscard]] bool says_starting(const Settings& settings, const std::string& address);
 
 class Client {
  public:
@@ -38,6 +48,7 @@ class Client {
   [[nodiscard]] Value::Map refuse_error_pages(const std::string& seen);
 
   Result<Settings> settings_;
+  StartingPages starting_;
   std::optional<MonotonicTime> first_setup_;
   std::optional<MonotonicTime> first_error_pages_;
 };

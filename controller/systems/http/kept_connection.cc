@@ -91,7 +91,7 @@ KeptConnection::Outcome KeptConnection::get(const Settings& settings, const std:
   const MonotonicTime end = os::monotonic_now() + timeout;
   watch_->was_cut = false;
   Outcome outcome;
-  outcome.error = get_with(easy_, settings, address, timeout, outcome.status);
+  outcome.error = get_with(easy_, settings, address, timeout, starting_, outcome.status);
   watch_->sent.reset();
   outcome.was_cut =
       watch_->was_cut && outcome.status == 0 && !outcome.error.empty() && os::monotonic_now() < end;

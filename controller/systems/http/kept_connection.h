@@ -6,7 +6,7 @@
 // read and then dropped, which hides a server that exits with open requests. The kernel's counters tell the
 // two apart.
 
-#include "controller/systems/http/http_settings.h"
+#include "controller/systems/http/http_client.h"
 
 #include <cstdint>
 #include <memory>
@@ -36,6 +36,7 @@ class KeptConnection {
 
   std::unique_ptr<Watch> watch_;
   void* easy_;  ///< CURL
+  StartingPages starting_;
 };
 
 }  // namespace ordeal::http_system

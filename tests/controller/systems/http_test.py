@@ -144,7 +144,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response({"/moved": 302, "/broken": 500}.get(self.path, 200 if allowed else 401))
         self.send_header("Location", "/")
         self.end_headers()
-        self.wfile.write(f"hello {self.headers['Host']}".encode())
+        page = "Your trial is starting today" if self.path == "/trial" else f"hello {self.headers['Host']}"
+        self.wfile.write(page.encode())
 
     def log_message(self, *_arguments: Any) -> None:
         pass
@@ -184,6 +185,16 @@ class Client(unittest.TestCase):
         self.assertEqual(self.error("path=/moved", "status=200-499", f="setup"), "")
         for status in "401", "400-499", "200-299,401":
             self.assertEqual(self.error("path=/private", f"status={status}", f="setup"), "")
+
+    def test_a_page_says_starting_only_beside_an_ordinary_one(self) -> None:
+        self.serve()
+        self.assertEqual(self.error("path=/trial"), "")
+        self.assertIn("says that it is starting", self.error("path=/trial", "wait=1m", f="setup"))
+        self.assertEqual(self.error("path=/trial", "wait=0s", f="setup"), "")
+        request = {"id": 1, "node": "n1", "nodes": {"n1": "127.0.0.1"}, "timeout_ms": 30000}
+        answers = program("client", (f"port={self.port}", f"url=http://127.0.0.1:{self.port}/trial"),
+                          [{**request, "f": "get"}, {**request, "f": "get-url"}])
+        self.assertEqual([each.get("error") for each in answers], [None, "the page says that it is starting"])
 
     def test_certificates_are_verified(self) -> None:
         pem = self.enterContext(tempfile.TemporaryDirectory()) + "/web.pem"

@@ -84,6 +84,14 @@ TEST(Inspection, TheLoadEndsWithTheFirstRoundThatLosesAWrite) {
   EXPECT_EQ(verdict_of_shop(scenario).rounds.size(), 4);
 }
 
+TEST(Inspection, SlowCountsDoNotLetAFailedRoundPass) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs);
+  scenario.plan.random_faults->outage = seconds(40);
+  scenario.plan.is_inspected = scenario.plan.stop_at_violation = true;
+  scenario.count_time = seconds(25);
+  EXPECT_EQ(verdict_of_shop(scenario).rounds.back().name, "kill db");
+}
+
 TEST(Known, AnAcceptedSymptomStaysInvalidAndSetsNoExitCode) {
   for (const auto& [trait, symptom] : {std::pair(Trait::kLosesJobs, "half-done write"),
                                        std::pair(Trait::kLoginsStayDown, "partial recovery"),

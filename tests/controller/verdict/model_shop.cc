@@ -153,7 +153,8 @@ ModelAnswer ModelShop::count(std::int64_t last) const {
   }
   if (has(Trait::kCappedTable))
     places["events"] = runs_of_marks(orders_.end() - up_to(orders_), orders_.end(), last);
-  return {.line = {{"type", "ok"}, {"value", Value::Map{{"places", std::move(places)}}}}};
+  Value::Map value{{"places", std::move(places)}, {"database_ms", scenario_.count_time.ms()}};
+  return {.line = {{"type", "ok"}, {"value", std::move(value)}}};
 }
 
 void ModelShop::stop_for_restart(const FaultSpec& spec) {

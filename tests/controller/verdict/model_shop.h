@@ -54,6 +54,7 @@ struct ShopScenario : Scenario {
   bool is_busy = false;       ///< the machine
   std::int64_t capacity = 0;  ///< of a quota, a page or a capped table
   Duration period;            ///< of a login or a warm-up
+  Duration count_time;        ///< as the client program reports it for each count of the marks
 };
 
 [[nodiscard]] ShopScenario draw_shop(Trait trait, std::uint64_t seed);
