@@ -132,6 +132,7 @@ int search_command(SearchFlags flags) {
   options.shard = flags.shard ? flags.shard->index - 1 : 0;
   options.shards = flags.shard ? flags.shard->count : 1;
   options.seed = flags.plan.seed;
+  options.ends_on_time = !flags.until;
   for (const search::Method method : {search::Method::kAimed, search::Method::kSequence,
                                       search::Method::kFailover, search::Method::kDense}) {
     if (std::ranges::count(flags.without, search::to_text(method)) > 0) options.without.insert(method);
@@ -176,7 +177,7 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
             fmt::format("Search this built-in protocol. Default: {}.", Plan().protocol))
       ->excludes("--system");
   add_value(command, "--for", "TIME", flags->seconds,
-            "Start new runs for this long, such as 15m or 8h. Default: 1h.")
+            "Search for this long, such as 15m or 8h. It may take 30 s more. Default: 1h.")
       ->transform(seconds_from(0, true));
   add_number(command, "--jobs", {1, 64}, flags->options.jobs,
              "Make N runs at a time. Default: as many as the machine has room for, and 1 on Kubernetes.");

@@ -66,6 +66,7 @@ int report_search(const search::Outcome& outcome) {
     record_result({name, problem.known ? kExitValid : kExitInvalid, problem.known ? "known" : "invalid",
                    problem.sentence, text, std::nullopt, outcome.page, std::move(details)});
   }
+  for (const std::string& trial : outcome.unclear) fmt::print("unclear: {}\n", printable(trial));
   for (const std::string& note : outcome.heading.notes) fmt::print("not checked: {}\n", printable(note));
   fmt::print("{}\n", summary.conclusion());
   fmt::print("page: {}\n", printable(outcome.page.string()));
@@ -82,6 +83,7 @@ int report_search(const search::Outcome& outcome) {
                             {"points_tried", count(summary.points_tried)},
                             {"problems", count(summary.problems)},
                             {"known", count(summary.known)},
+                            {"unclear", JsonFields::value_of(outcome.unclear)},
                             {"unchecked", JsonFields::value_of(outcome.heading.notes)}}});
   const int of_error = exit_with("search", outcome.status, Stage::kRun);
   return summary.exit_code() == kExitInvalid || outcome.status.ok() ? summary.exit_code() : of_error;

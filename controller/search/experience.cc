@@ -70,10 +70,13 @@ void Experience::add(const Record& record) {
   if (record.is_decided() && !record.is_migrated) {
     insert_sorted(overheads_, record.took - record.load);
     // The examiner has found the cluster well, so its round gave up too early.
-    if (!record.failed() && !record.played.empty() && !record.played.back().is_whole)
+    if (!record.failed() && !record.job.is_patient() && !record.played.empty() &&
+        !record.played.back().is_whole)
       insert_sorted(recoveries_, record.played.back().recovery);
   }
-  for (const Duration restart : record.restarts) insert_sorted(restarts_, restart);
+  for (const Duration restart : record.restarts) {
+    if (!record.job.is_patient()) insert_sorted(restarts_, restart);
+  }
   // A scene that never began must still use up its turns.
   for (const Trial& trial : record.job.trials) {
     if (trial.method == Method::kScene) scenes_[record.job.settings() + trial.scene] += 0.3;
@@ -95,7 +98,8 @@ void Experience::add_played(const Record& record, const Played& played) {
   }
   if (trial.method != Method::kAimed) coverage_.add(trial.events, workload);
   if (record.has_passed(played) && std::ranges::all_of(played.faults, &Injected::had_effect)) {
-    if (!record.is_migrated) insert_sorted(recoveries_, played.recovery);
+    // Patient clients notice a recovery late.
+    if (!record.is_migrated && !record.job.is_patient()) insert_sorted(recoveries_, played.recovery);
     for (const std::string& signature : std::set{signature_of(events), signature_of(events, false)})
       ++passes_[workload + signature];
   }
@@ -134,6 +138,15 @@ bool Experience::knows_scene(const std::string& scene, const std::string& settin
 bool Experience::is_futile(const FaultRequest& request) const {
   const auto found = effects_.find(futility_key(request));
   return found != effects_.end() && found->second.first >= 2 && found->second.second == 0;
+}
+
+std::uint32_t Experience::times_of_rarest(const Events& events) const {
+  std::uint32_t least = UINT32_MAX;
+  for (const FaultEvent& event : events) {
+    const auto found = effects_.find(futility_key(event.request));
+    least = std::min(least, found == effects_.end() ? 0 : found->second.first);
+  }
+  return least;
 }
 
 bool Experience::is_harmless(const Events& events, const std::string& workload) const {

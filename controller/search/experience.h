@@ -55,6 +55,8 @@ class Experience {
   [[nodiscard]] bool knows_scene(const std::string& scene, const std::string& settings) const;
   /// It was asked for, and has never had an effect.
   [[nodiscard]] bool is_futile(const FaultRequest& request) const;
+  /// How often the trials so far have asked for the rarest of these faults.
+  [[nodiscard]] std::uint32_t times_of_rarest(const Events& events) const;
   /// Such faults have often passed, so no run needs to show that.
   [[nodiscard]] bool is_harmless(const Events& events, const std::string& workload) const;
   /// A passing run had a log line of this shape.

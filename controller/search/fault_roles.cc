@@ -64,9 +64,11 @@ struct ShapeRole {
   Role role;
 };
 
-constexpr std::array<ShapeRole, 19> kShapes = {{
+constexpr std::array<ShapeRole, 21> kShapes = {{
     {FaultKind::kPartition, "isolate-one", {2.5, kSilence, "isolating {}"}},
     {FaultKind::kPartition, "one-way", {1, kSilence, "cutting the links of {} in one direction"}},
+    {FaultKind::kPartition, "inbound", {0.5, kSilence, "dropping the packets to {}"}},
+    {FaultKind::kPartition, "outbound", {0.5, kSilence, "dropping the packets from {}"}},
     {FaultKind::kPartition, "", {1.5, kSilence, "cutting {} off"}},
     {FaultKind::kPackets, "delay", {0.7, kSilence, "delaying the packets of {}"}},
     {FaultKind::kPackets, "clog", {0.7, kSilence, "holding the packets of {}"}},

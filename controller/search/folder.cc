@@ -148,8 +148,8 @@ void Folder::prune(const std::deque<Record>& records, const std::vector<Problem>
     std::error_code ignored;
     if (!seen.insert(record).second || !is_kept_run(record->run) || !fs::exists(path_ / record->run, ignored))
       continue;
-    const bool is_wanted =
-        record->failed() || (record->verdict != report::RunVerdict::kValid && ++unproven <= kUnprovenKept);
+    const bool is_unproven = record->verdict != report::RunVerdict::kValid || record->has_doubt();
+    const bool is_wanted = record->failed() || (is_unproven && ++unproven <= kUnprovenKept);
     if (is_wanted && record->bytes <= bytes_max) {
       bytes_max -= record->bytes;
     } else {

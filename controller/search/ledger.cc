@@ -69,6 +69,9 @@ Status Ledger::publish() {
 
 Outcome Ledger::outcome() const {
   Outcome outcome{heading_, summary_, {}, page()};
+  for (std::string& note : unseen_writes(planner_.catalogue()))
+    outcome.heading.notes.push_back(std::move(note));
+  for (const Doubt& doubt : planner_.doubts()) outcome.unclear.push_back(doubt.text());
   for (const Problem& problem : planner_.problems()) {
     std::vector<Found> routes;
     for (const Route& route : problem.routes) {

@@ -33,7 +33,8 @@ struct Outcome {
   Summary summary;
   std::vector<std::vector<Found>> problems;  ///< the routes of each
   std::filesystem::path page;
-  Status status = {};  ///< an error ended the search early
+  Status status = {};                     ///< an error ended the search early
+  std::vector<std::string> unclear = {};  ///< trials, each with its reason
 };
 
 class Ledger {

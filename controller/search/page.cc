@@ -108,9 +108,14 @@ std::string search_verdict_html(const Planner& planner) {
   return report::verdict_banner("valid", "✓", problems.empty() ? "No problem" : "Nothing new", says);
 }
 
-std::string unsearched_html(const Heading& heading) {
+std::string unsearched_html(const Heading& heading, const Planner& planner, const Folder& folder) {
   std::string items;
-  for (const std::string& note : heading.notes) items += fmt::format("<li>{}</li>", escape_html(note));
+  for (const Doubt& doubt : planner.doubts())
+    items +=
+        fmt::format("<li>Unclear: {} {}</li>", escape_html(doubt.text()), run_links(folder, *doubt.record));
+  for (const std::vector<std::string>& notes : {heading.notes, unseen_writes(planner.catalogue())}) {
+    for (const std::string& note : notes) items += fmt::format("<li>{}</li>", escape_html(note));
+  }
   return items.empty() ? "" : R"(<ul class="reasons">)" + items + "</ul>";
 }
 
@@ -244,7 +249,7 @@ std::string render_search_page(const Heading& heading, const Planner& planner, c
     page.sections.push_back(
         {fmt::format("problem-{}", i + 1), name, {name, problem_html(planner, folder, i, heading.flags)}});
   }
-  if (const std::string html = unsearched_html(heading); !html.empty())
+  if (const std::string html = unsearched_html(heading, planner, folder); !html.empty())
     page.sections.push_back({"unchecked", "Not checked", {"Not checked", html}});
   if (const std::string html = stops_html(planner); !html.empty())
     page.sections.push_back({"stops", "Stops on purpose", {"Stops on purpose", html}});

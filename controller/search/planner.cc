@@ -1,5 +1,6 @@
 #include "controller/search/planner.h"
 #include "controller/search/aiming.h"
+#include "controller/search/opening.h"
 
 #include <algorithm>
 #include <array>
@@ -11,6 +12,7 @@ namespace {
 constexpr std::array<std::pair<Method, int>, 4> kShares = {
     {{Method::kAimed, 40}, {Method::kSequence, 20}, {Method::kFailover, 25}, {Method::kDense, 15}}};
 constexpr Duration kFirstShrinking = seconds(45);  ///< so that the first problem gets its plan at once
+constexpr Duration kQuietAfter = seconds(60);
 constexpr int kCandidates = 16;
 constexpr int kRefusalsMax = 30;
 constexpr std::size_t kEventsPerRunMax = 600;
@@ -59,12 +61,21 @@ class RunComposer {
     }
   }
 
-  /// A failure ends the run, so several runs share the scenes.
-  void add_scenes(Duration length) {
-    for (Trial& scene : scenes(scope_.repertoire.fitted(experience_), timing_)) {
-      if (length_ < length && !experience_.knows_scene(scene.scene, job_.settings()) &&
-          !scenes_taken_.contains(job_.settings() + scene.scene))
-        add(std::move(scene));
+  /// A failure ends the run, so several runs share the opening. The first of its trials that is due decides
+  /// whether the clients of this run are patient.
+  void add_opening(Duration length) {
+    const auto has_workload = [&](std::string_view name) {
+      return std::ranges::any_of(scope_.bases, [&](const Plan& base) { return base.workload.name == name; });
+    };
+    for (auto& [trial, workload, wants_patience] :
+         opening(scope_.repertoire.fitted(experience_), timing_, job_.base)) {
+      const bool is_patient = wants_patience && scope_.may_be_patient;
+      if (length_ >= length || experience_.knows_scene(trial.scene, job_.settings()) ||
+          scenes_taken_.contains(job_.settings() + trial.scene) ||
+          (workload != job_.base.workload.name && has_workload(workload)) ||
+          (scope_.may_be_patient && !job_.trials.empty() && is_patient != job_.is_patient()))
+        continue;
+      if (add(std::move(trial)) && is_patient) job_.base.client.operation_timeout = kPatientTimeout;
     }
   }
 
@@ -177,12 +188,17 @@ void Planner::add(std::vector<Record> records) {
     }
     // An earlier release may have spent far more on shrinking.
     if (has_begun_) (record.job.explores ? exploring_ : shrinking_) += record.took;
+    if (has_begun_ && record.job.explores && exploring_ - record.took > last_problem_ + kQuietAfter)
+      in_vain_ += record.took;
     if (has_begun_ && record.job.explores && !record.played.empty())
       in_trials_ += record.load - record.played.front().began;
     std::erase_if(replays_,
                   [&](const Job& replay) { return !record.is_migrated && replay.key() == record.key; });
   }
+  const std::size_t before = problems_.size();
   problems_ = find_problems(records_, catalogue_, experience_, {scope_.known, scope_.known_symptoms});
+  if (problems_.size() > before) last_problem_ = exploring_;
+  doubts_ = find_doubts(records_);
 }
 
 bool Planner::is_in_shard(const Point& point) const {
@@ -206,6 +222,7 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
     job->explores = true;
     replays_.pop_back();
   }
+  if (!job) job = next_repetition(running);
   if (!job) job = next_shrinking(running);
   ++last_number_;
   if (!job) {
@@ -214,6 +231,8 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
   }
   job->number = last_number_;
   job->base.expect_recovery = std::max(scope_.bases.front().expect_recovery, experience_.patience());
+  // A round gets a third of that time, and all clients may still be waiting at its heal.
+  if (job->is_patient()) job->base.expect_recovery = std::max(job->base.expect_recovery, kPatientTimeout * 4);
   // What the load alone shows would end every run before its first fault.
   job->base.stop_at_violation = std::ranges::none_of(problems_, [&](const Problem& problem) {
     const Cause& cause = problem.main().cause;
@@ -223,8 +242,16 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
   return *std::move(job);
 }
 
-/// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets
-/// half once every point was tried. The problems take turns.
+std::optional<Job> Planner::next_repetition(const std::vector<Job>& running) const {
+  for (const Doubt& doubt : doubts_) {
+    if (doubt.is_due && std::ranges::count(running, doubt.job.key(), &Job::key) == 0) return doubt.job;
+  }
+  return std::nullopt;
+}
+
+/// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets up
+/// to half while no new problem appears, and once every point was tried. The problems take turns, and those
+/// with the rarest faults begin, because further trials are the least likely to meet them again.
 std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) const {
   Duration spent = shrinking_;
   std::set<std::uint64_t> keys;
@@ -235,18 +262,18 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
   }
   const auto [tried, points] = count_points();
   const Duration beside_trials = std::clamp(in_trials_ * 8 / 5 - exploring_, exploring_ / 12, exploring_ / 4);
-  const Duration allowed = points > 0 && tried == points ? exploring_ : beside_trials;
+  const Duration allowed =
+      points > 0 && tried == points ? exploring_ : std::min(exploring_, beside_trials + in_vain_ * 3 / 4);
   const Job* first = nullptr;
-  std::size_t least = SIZE_MAX;
+  std::pair least(SIZE_MAX, UINT32_MAX);
   bool is_urgent = false;
   for (const Problem& problem : problems_) {
     for (const Route& route : problem.routes) {
       const Shrunk& shrunk = route.shrunk;
       // A plan that fails is worth its shrinking. One that has passed, or that nobody asks for, can wait.
-      const std::size_t turn =
-          shrunk.keys.size() * (shrunk.has_repeated ? 1 : 3) + (route.known                 ? 999
-                                                                : &route == &problem.main() ? 0
-                                                                                            : 9);
+      const std::size_t waits = route.known ? 999 : &route == &problem.main() ? 0 : 9;
+      const std::pair turn(shrunk.keys.size() * (shrunk.has_repeated ? 1 : 3) + waits,
+                           experience_.times_of_rarest(shrunk.events()));
       if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
       // Only its shrunk name can show that a failure is a known one.
@@ -306,7 +333,9 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
   if (may_pad && takes_long_values_ && restarts && rng.chance(1, 2))
     job.base.workload.value_size = scope_.value_size;
   RunComposer composer(*this, scope_, job, running, restarts, rng);
-  composer.add_scenes(length / 2);
+  composer.add_opening(length);
+  if (scope_.may_be_patient && job.trials.empty() && !aims && rng.chance(1, 4))
+    job.base.client.operation_timeout = kPatientTimeout;
   // The load takes most of the processors' time, and only some points need many writes.
   const bool is_dense = !methods.empty() && methods.front() == Method::kDense;
   const bool varies_rate = job.trials.empty() && scope_.low_rate > 0;

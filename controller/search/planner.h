@@ -1,6 +1,7 @@
 #pragma once
 // Decides what a search runs next, from the records of its runs so far. Pure.
 
+#include "controller/search/doubts.h"
 #include "controller/search/problems.h"
 #include "controller/search/scenes.h"
 
@@ -28,6 +29,7 @@ struct Scope {
   std::uint32_t low_rate = 0;    ///< of some runs; 0: all runs have that of their base
   std::set<Method> without = {};
   std::vector<KnownSymptom> known_symptoms = {};  ///< the key `known`, beside `search.known`
+  bool may_be_patient = false;                    ///< the clients of some runs wait for kPatientTimeout
 
   [[nodiscard]] bool allows(const Job& job) const;
 };
@@ -49,11 +51,13 @@ class Planner {
   [[nodiscard]] const Catalogue& catalogue() const { return catalogue_; }
   [[nodiscard]] const Experience& experience() const { return experience_; }
   [[nodiscard]] const std::vector<Problem>& problems() const { return problems_; }
+  [[nodiscard]] const std::vector<Doubt>& doubts() const { return doubts_; }
   [[nodiscard]] bool is_in_shard(const Point& point) const;
   /// Those that were tried, and all.
   [[nodiscard]] std::pair<std::uint64_t, std::uint64_t> count_points() const;
 
  private:
+  [[nodiscard]] std::optional<Job> next_repetition(const std::vector<Job>& running) const;
   [[nodiscard]] std::optional<Job> next_shrinking(const std::vector<Job>& running) const;
   [[nodiscard]] std::vector<Method> methods_due(const std::vector<Job>& running) const;
   [[nodiscard]] Job next_exploration(const std::vector<Job>& running, Duration left) const;
@@ -64,13 +68,16 @@ class Planner {
   Catalogue catalogue_;
   Experience experience_;
   std::vector<Problem> problems_;
+  std::vector<Doubt> doubts_;
   std::uint64_t last_number_ = 0;
   std::uint64_t explorations_ = 0;
   bool has_begun_ = false;
   bool takes_long_values_ = false;
   std::uint32_t long_value_tries_ = 0;
   Duration exploring_;
-  Duration in_trials_;  ///< its part of that
+  Duration in_trials_;     ///< its part of that
+  Duration in_vain_;       ///< its part in the runs that followed kQuietAfter without a new problem
+  Duration last_problem_;  ///< `exploring_` when the latest problem came
   Duration shrinking_;
 };
 

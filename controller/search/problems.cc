@@ -76,7 +76,8 @@ bool may_be_one_bug(const Route& one, const Route& other) {
   if (one.known != other.known || !shows_alike(cause, other.cause)) return false;
   // Two bugs may end with the same words, so crashes at different points stay apart.
   if (cause.kind == Kind::kCrash && cause.aim && other.cause.aim) return false;
-  if (!other.shrunk.has_repeated) return true;  // Its faults are only a guess.
+  if (!std::ranges::includes(other.cause.effects, cause.effects)) return false;
+  if (!other.shrunk.has_repeated) return true;  // Which of its faults it needs is only a guess.
   const auto needs_point = [](const Cause& each) { return each.aim && is_crash(each.aim->action); };
   return families_of(cause) == families_of(other.cause) && needs_point(cause) == needs_point(other.cause);
 }
@@ -134,7 +135,7 @@ class RouteFinder {
     // A run that shrinks one failure may show another.
     Route* same = find([&](const Route& each) {
       if (!explores && each.keys.contains(failure.record->key) &&
-          evidence_.are_alike(failure, each.shrunk.example, false))
+          evidence_.repeats(failure, each.shrunk.example, false))
         return true;
       return std::ranges::any_of(suspects,
                                  [&](const Cause& suspect) { return explains(each, suspect, catalogue_); });

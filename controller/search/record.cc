@@ -95,9 +95,14 @@ Events Record::events_of(const Played& each, std::size_t count) const {
   return tidy(std::move(events));
 }
 
+bool Record::has_doubt() const {
+  return std::ranges::any_of(played, [](const Played& each) { return !each.doubt.empty(); });
+}
+
 bool Record::has_passed(const Played& each) const {
   // A crash or an outage follows its cause at once. A wrong answer may lie unread for long.
-  return is_decided() && each.is_whole && std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
+  return is_decided() && each.is_whole && each.doubt.empty() &&
+         std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
            return symptom.kind == Symptom::Kind::kStop ||
                   (symptom.kind != Symptom::Kind::kLogLine &&
                    (each.ended < symptom.since.value_or(symptom.at) ||
@@ -121,6 +126,7 @@ static void json_fields(JsonFields& json, Played& played) {
   json.field("recovery", played.recovery);
   json.field("is_whole", played.is_whole);
   json.field("faults", played.faults);
+  json.field_if_set("doubt", played.doubt);
 }
 
 static void json_fields(JsonFields& json, Sighting& sighting) {
@@ -170,6 +176,7 @@ static void json_fields(JsonFields& json, Record& record) {
   json.field("load", record.load);
   json.field("had_leader", record.had_leader);
   json.field_if_set("was_starved", record.was_starved);
+  json.field_if_set("was_cut_off", record.was_cut_off);
   std::vector<StoredRestart> restarts;
   restarts.reserve(record.restarts.size());
   for (const Duration took : record.restarts) restarts.push_back({took});

@@ -30,6 +30,7 @@ struct Played {
   Duration recovery;      ///< the longest of its rounds
   bool is_whole = false;  ///< the cluster recovered from its last round
   std::vector<Injected> faults = {};
+  std::string doubt = {};  ///< why a round of it was excused or inconclusive, in a run that did not fail
 };
 
 /// A point that nodes reached during a trial.
@@ -91,6 +92,7 @@ struct Record {
   Duration load;
   bool had_leader = false;
   bool was_starved = false;        ///< the controller often woke late
+  bool was_cut_off = false;        ///< it was killed, because the search's time was up
   std::vector<Duration> restarts;  ///< from each restart of all nodes until a change was served
   std::string run;                 ///< its folder, from that of the search on; empty: it was not kept
   std::uint64_t bytes = 0;
@@ -99,6 +101,7 @@ struct Record {
 
   [[nodiscard]] bool failed() const { return verdict == report::RunVerdict::kInvalid; }
   [[nodiscard]] bool is_decided() const { return failed() || verdict == report::RunVerdict::kValid; }
+  [[nodiscard]] bool has_doubt() const;
   [[nodiscard]] const Trial& trial_of(const Played& each) const { return job.trials.at(each.trial); }
   [[nodiscard]] std::string name_of(NodeId node) const {
     return node != kNoNode && node.value() <= node_names.size() ? node_names[node.value() - 1]

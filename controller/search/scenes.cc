@@ -2,19 +2,12 @@
 
 #include "controller/search/fault_roles.h"
 
-#include <fmt/format.h>
 #include <algorithm>
 #include <cmath>
 #include <map>
 
 namespace ordeal::search {
 namespace {
-
-FaultEvent timed(Duration at, Duration length, FaultRequest request) {
-  FaultEvent event{at, length, std::move(request)};
-  event.round = 1;
-  return event;
-}
 
 /// A leader has the most to get wrong.
 double weight_of_target(const std::string& target) {
@@ -85,46 +78,6 @@ Repertoire Repertoire::fitted(const Experience& experience) const {
     return (needs_leader && !experience.has_leader()) || experience.is_futile(each);
   });
   return result;
-}
-
-std::vector<Trial> scenes(const Repertoire& repertoire, const Timing& timing) {
-  std::vector<Trial> trials;
-  const auto add = [&](std::string name, Events events) {
-    if (std::ranges::all_of(events, [&](const FaultEvent& event) { return repertoire.has(event.request); }))
-      trials.push_back({std::move(events), Method::kScene, std::move(name)});
-  };
-  const Duration absence = timing.pace * 3 / 2;
-  // The wait shows what a steady load does.
-  add("restart", {timed(seconds(5), kBrief, {"kill", "", "one"})});
-  add("restart of all", {timed({}, kBrief, {"kill", "", "all"})});
-  add("outage", {timed({}, std::max(absence, seconds(5)), {"kill", "", "one"})});
-  add("power loss", {timed({}, kBrief, {"power", "", "one"})});
-  add("power loss of all", {timed({}, kBrief, {"power", "", "all"})});
-  add("isolation", {timed({}, absence, {"partition", "isolate-one", "one"})});
-  add("loss of the leader", {timed({}, kBrief, {"kill", "", "leader"})});
-  add("isolation of the leader", {timed({}, absence, {"partition", "isolate-one", "leader"})});
-  std::set<std::string> own;
-  for (const FaultRequest& request : repertoire.requests) {
-    if (fault_traits(request.fault).kind == FaultKind::kUnknown && own.insert(request.fault).second)
-      add(request.fault, {timed({}, timing.pace, request)});
-    if (request.fault == "kill" && !request.role.empty() && own.insert("role " + request.role).second)
-      add("outage of " + request.role, {timed({}, timing.pace, request)});
-    // Retries and error paths between components are the likeliest to be wrong, and other faults mask them.
-    const bool loses_replies =
-        request.shape == "lose-reply" && (request.target == "all" || !request.role.empty());
-    const std::string name = fmt::format("{} from {}", label_of(request), request.role);
-    if ((loses_replies || request.reject) && own.insert(name).second) {
-      FaultEvent event = timed({}, timing.pace + seconds(1), request);
-      if (loses_replies) event.request.figures[std::string(kShareKey)] = 500;
-      trials.push_back({{std::move(event)}, Method::kScene, name});
-    }
-  }
-  // Only a run that waits for a read sees any.
-  FaultEvent unreadable = timed(milliseconds(50), milliseconds(400), request_of(Action::kReadError));
-  unreadable.trigger = {NodeEventKind::kFileCall, std::string(kThatNode), 2, {}, absence, true,
-                        {"read", "", ""}};
-  add("read error", {timed({}, kBrief, {"kill", "", "one"}), unreadable});
-  return trials;
 }
 
 Duration Composer::draw_length(const FaultRequest& request) {

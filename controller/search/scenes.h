@@ -1,5 +1,5 @@
 #pragma once
-// The trials that need no point: fixed scenes, failovers, sequences and dense random faults. Pure.
+// The random trials that need no point: failovers, sequences and dense random faults. Pure.
 
 #include "common/prng.h"
 #include "controller/search/experience.h"
@@ -19,9 +19,6 @@ struct Repertoire {
   /// With the faults between components that were seen to connect, and without those that do not work.
   [[nodiscard]] Repertoire fitted(const Experience& experience) const;
 };
-
-/// One trial for each situation in which a system may run other code.
-[[nodiscard]] std::vector<Trial> scenes(const Repertoire& repertoire, const Timing& timing);
 
 /// Makes trials of the faults of a repertoire. Each gives no events if it has none that fit.
 class Composer {

@@ -78,6 +78,10 @@ std::vector<FaultRequest> requests_of(const std::string& kind, const RandomFault
   const FaultKind built_in =
       random.own_targets.contains(kind) ? FaultKind::kUnknown : fault_traits(kind).kind;
   if (built_in == FaultKind::kPower) add("torn", "");
+  for (const char* shape : {"inbound", "outbound"}) {
+    if (built_in == FaultKind::kPartition && base.system.roles.empty())
+      requests.push_back({kind, shape, "leader"});
+  }
   for (const char* shape : {"error", "short-write", "read-error"}) {
     if (built_in == FaultKind::kDisk) add(shape, "");
   }
@@ -246,6 +250,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
     setting.scope.crowd = std::min(kCrowdMax, 6 * usual->plan.nodes);
   if (!options.rate && std::ranges::all_of(setting.scope.bases, load_may_rise))
     setting.scope.low_rate = kLowRate;
+  setting.scope.may_be_patient = std::ranges::all_of(setting.scope.bases, load_may_rise);
   const auto cuts_writes = [](const FaultRequest& request) {
     return request.shape == "torn" || request.shape == "short-write";
   };

@@ -30,6 +30,9 @@ constexpr int kFalseStartsMax = 3;
 /// Clusters that start together starve each other.
 constexpr Duration kStartsApart = milliseconds(400);
 constexpr Duration kRemindEvery = seconds(10);
+/// After the search's time, its last runs are told to end, and later killed.
+constexpr Duration kStopAfter = seconds(10);
+constexpr Duration kKillAfter = seconds(27);
 
 /// Workers that are forked later count in it too. It lasts as long as the process.
 std::atomic<std::uint64_t>* shared_counter() {
@@ -59,11 +62,16 @@ class Search {
       const MonotonicTime now = os::monotonic_now();
       goes_on = status.ok() && now - began < options_.length && !campaign::interrupted();
       pacer_.observe(now, workers_.size(), report::read_processor_time());
+      const Duration left = options_.length - (now - began);
+      // Another run would hardly get beyond its start.
+      if (next_start > began && left < ledger_.planner().experience().overhead() / 2) goes_on = false;
       if (goes_on && workers_.size() < pacer_.jobs() && now >= next_start) {
-        status = start_worker(options_.length - (now - began));
+        status = start_worker(left);
         next_start = now + kStartsApart;
       }
-      if (campaign::interrupted() || !status.ok()) stop_workers(now);
+      const Duration overtime = options_.ends_on_time ? Duration() - left : Duration();
+      if (campaign::interrupted() || !status.ok() || overtime > kStopAfter) stop_workers(now);
+      if (overtime > kKillAfter && !std::exchange(has_cut_off_, true)) signal_workers(SIGKILL);
       if (Status taken = take_ended(); status.ok()) status = std::move(taken);
       hooks_.progress(ledger_.summary(), now - began, workers_.size(), *faults_);
     }
@@ -74,10 +82,14 @@ class Search {
   }
 
  private:
+  void signal_workers(int signal) const {
+    for (const auto& [worker, job] : workers_) ::kill(worker, signal);
+  }
+
   /// A run heals its faults and reads its data back before it ends, which may take a minute.
   void stop_workers(MonotonicTime now) {
     if (!told_to_stop_) {
-      for (const auto& [worker, job] : workers_) ::kill(worker, SIGTERM);
+      signal_workers(SIGTERM);
     } else if (now < *told_to_stop_ + kRemindEvery) {
       return;
     }
@@ -106,6 +118,7 @@ class Search {
     base.time_limit = job.base.time_limit;
     if (job.base.load.concurrency == setting_.scope.crowd) base.load.concurrency = setting_.scope.crowd;
     if (setting_.scope.low_rate > 0) base.load.rate = job.base.load.rate;
+    if (job.is_patient()) base.client.operation_timeout = kPatientTimeout;
     base.workload.value_size = job.base.workload.value_size;
     base.stop_at_violation = job.base.stop_at_violation;
     return base;
@@ -158,7 +171,7 @@ class Search {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != parent) ::_exit(1);
     const Record record = run_job(job, std::move(run), ledger_.folder().path(), ledger_.planner(), *faults_);
-    if (campaign::interrupted() && !record.failed()) ::_exit(0);
+    if (campaign::interrupted() && !record.failed() && !record.has_doubt()) ::_exit(0);
     const Status written = ledger_.folder().write_record(record);
     if (!written.ok()) std::fprintf(stderr, "ordeal search: %s\n", written.error().message.c_str());
     ::_exit(written.ok() ? 0 : 1);
@@ -171,15 +184,17 @@ class Search {
     const Job job = workers_.extract(ended).mapped();
     Result<Record> record = ledger_.folder().read_record(job.number);
     if (!record.ok()) {
-      if (told_to_stop_) return {};
+      if (told_to_stop_ && !(has_cut_off_ && job.explores)) return {};
       Record lost;
       lost.job = job;
-      lost.says = "its worker process ended without a result, perhaps for lack of memory";
+      lost.was_cut_off = has_cut_off_;
+      lost.says = has_cut_off_ ? "their run had not ended when the search's time was up"
+                               : "its worker process ended without a result, perhaps for lack of memory";
       lost.ended = os::now().wall;
       if (Status written = ledger_.folder().write_record(lost); !written.ok()) return written;
       record = std::move(lost);
     }
-    false_starts_ = record->load == Duration() ? false_starts_ + 1 : 0;
+    false_starts_ = record->load == Duration() && !record->was_cut_off ? false_starts_ + 1 : 0;
     const std::string says = record->says;
     if (record->was_starved) pacer_.starved();
     if (hooks_.recorded) hooks_.recorded(*record);
@@ -199,6 +214,7 @@ class Search {
   std::map<pid_t, Job> workers_;
   std::atomic<std::uint64_t>* const faults_ = shared_counter();
   int false_starts_ = 0;
+  bool has_cut_off_ = false;
   std::optional<MonotonicTime> told_to_stop_;  ///< when the user was last reminded of that
 };
 

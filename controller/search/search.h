@@ -21,6 +21,7 @@ struct Options {
   std::uint64_t bytes_max = std::uint64_t{2} << 30U;  ///< of the runs that are kept
   std::vector<std::string> argv = {};
   std::set<Method> without = {};
+  bool ends_on_time = true;  ///< within 30 s of `length`. False: each run goes on to its end
 };
 
 struct Hooks {

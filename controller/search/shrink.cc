@@ -99,7 +99,9 @@ class Shrinker {
   [[nodiscard]] std::optional<Failure> same_failure(const Record* record, bool loosely = false) const {
     for (std::size_t i = 0; record != nullptr && i < record->symptoms.size(); ++i) {
       const Failure other{record, &record->symptoms[i]};
-      if (evidence_.are_alike(other, failure_, loosely)) return other;
+      if (evidence_.repeats(other, failure_, loosely) || (other.symptom->kind == Symptom::Kind::kCrash &&
+                                                          evidence_.repeats(other, result_.example, loosely)))
+        return other;
     }
     return std::nullopt;
   }
@@ -334,6 +336,19 @@ bool Evidence::are_alike(const Failure& one, const Failure& other, bool loosely)
   if (name == other_name) return true;
   if (without_faults_.contains(name) || without_faults_.contains(other_name)) return false;
   return loosely || are_like_names(name, other_name);
+}
+
+bool Evidence::repeats(const Failure& one, const Failure& other, bool loosely) const {
+  if (are_alike(one, other, loosely)) return true;
+  const auto latest_cause = [](const Failure& failure) {
+    const std::vector<Played> earlier = failure.earlier();
+    return Cause(earlier.empty() ? Events() : failure.record->events_of(earlier.back()), failure);
+  };
+  if (one.symptom->kind != Symptom::Kind::kCrash || other.symptom->kind != Symptom::Kind::kCrash)
+    return false;
+  const Cause first = latest_cause(one);
+  const Cause second = latest_cause(other);
+  return first.component == second.component && first.faults == second.faults && first.aim == second.aim;
 }
 
 Shrunk shrink(const Failure& failure, const Evidence& evidence, Effort effort) {

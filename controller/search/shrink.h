@@ -30,6 +30,9 @@ class Evidence {
   [[nodiscard]] const std::vector<const Record*>& migrated() const { return migrated_; }
   /// One bug shows as several anomalies, so `loosely` tells wrong answers apart only if one needs no fault.
   [[nodiscard]] bool are_alike(const Failure& one, const Failure& other, bool loosely) const;
+  /// The same, or both are crashes of one component after the same faults. The same damage may stop a node
+  /// with other words each time.
+  [[nodiscard]] bool repeats(const Failure& one, const Failure& other, bool loosely) const;
 
  private:
   const Catalogue& catalogue_;

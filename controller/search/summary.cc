@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 
 namespace ordeal::search {
@@ -23,9 +24,13 @@ std::string time_words(Duration time) {
 
 std::string Summary::text() const {
   return fmt::format(
-      "{}{} in {}. {}{}, {}{}.", problems == 0 ? "No problem" : plural(problems, "problem"),
+      "{}{} in {}. {}{}, {}{}{}.",
+      problems > 0          ? plural(problems, "problem")
+      : shortfall().empty() ? "No problem"
+                            : "No verdict",
       known == 0 ? "" : fmt::format(" ({} known)", known), time_words(time), plural(runs, "run"),
       decided == runs ? "" : fmt::format(" ({} proved nothing)", runs - decided), plural(trials, "trial"),
+      unclear == 0 ? "" : fmt::format(" ({} unclear)", unclear),
       points == 0
           ? ""
           : fmt::format(", {} of {} points tried ({} %)", points_tried, points, 100 * points_tried / points));
@@ -47,7 +52,32 @@ std::string Summary::conclusion() const {
 std::string Summary::shortfall() const {
   if (decided * 2 < runs) return "Too few runs had a verdict. The page lists the reasons.";
   if (decided < kDecidedMin) return "Too few runs took place. Search longer.";
+  if (unclear > 0) return "An unclear trial may hide a failure. Read its run, or continue the search.";
   return points > 0 && points_tried == 0 ? "No point was tried. Search longer." : "";
+}
+
+std::vector<std::string> unseen_writes(const Catalogue& catalogue) {
+  std::set<std::string> files;
+  for (const auto& [point, entry] : catalogue.entries()) {
+    if (point.call.call == "sync" && point.call.file != "." && catalogue.is_common(point))
+      files.insert(point.call.file);
+  }
+  for (const auto& each : catalogue.entries()) {
+    const FilePoint& call = each.first.call;
+    // A folder is synced without any write.
+    std::erase_if(files, [&](const std::string& file) {
+      return (call.call == "write" && call.file == file) || call.file.starts_with(file + "/");
+    });
+  }
+  std::vector<std::string> notes;
+  notes.reserve(files.size());
+  for (const std::string& file : files) {
+    notes.push_back(
+        fmt::format("faults at the writes to {}. The nodes sync it, but write it in a way that Ordeal cannot "
+                    "see, such as io_submit or mmap",
+                    file));
+  }
+  return notes;
 }
 
 Summary summarise(const Planner& planner) {
@@ -77,6 +107,7 @@ Summary summarise(const Planner& planner) {
     summary.time = summary.time + (*covered - begin);
   }
   std::tie(summary.points_tried, summary.points) = planner.count_points();
+  summary.unclear = planner.doubts().size();
   summary.problems = planner.problems().size();
   for (const Problem& problem : planner.problems()) summary.known += problem.main().known ? 1 : 0;
   return summary;

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace ordeal::search {
 
@@ -16,10 +17,11 @@ struct Summary {
   std::uint64_t points = 0;
   std::uint64_t points_tried = 0;
   std::uint64_t problems = 0;
-  std::uint64_t known = 0;  ///< of those
-  Duration time;            ///< during which a run was going on
-  Duration of_runs;         ///< added up, as are its two parts
-  Duration of_trials;       ///< in the runs that explored
+  std::uint64_t known = 0;    ///< of those
+  std::uint64_t unclear = 0;  ///< trials
+  Duration time;              ///< during which a run was going on
+  Duration of_runs;           ///< added up, as are its two parts
+  Duration of_trials;         ///< in the runs that explored
   Duration of_shrinking;
 
   /// "2 problems in 8 h. 870 runs, 9500 trials, 212 of 230 points tried (92 %)."
@@ -32,6 +34,9 @@ struct Summary {
   [[nodiscard]] std::string shortfall() const;
 };
 [[nodiscard]] Summary summarise(const Planner& planner);
+
+/// A sentence for each file that is synced all the time, although no write to it was seen.
+[[nodiscard]] std::vector<std::string> unseen_writes(const Catalogue& catalogue);
 
 /// "40 s", "12 min", "2.5 h".
 [[nodiscard]] std::string time_words(Duration time);

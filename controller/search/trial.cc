@@ -53,6 +53,12 @@ std::string Job::settings() const {
   return text;
 }
 
+FaultEvent timed(Duration at, Duration length, FaultRequest request) {
+  FaultEvent event{at, length, std::move(request)};
+  event.round = 1;
+  return event;
+}
+
 Duration end_of(const FaultEvent& event) {
   const Duration wait =
       event.trigger ? event.trigger->within.value_or(Duration()) + event.trigger->after : Duration();

@@ -13,6 +13,8 @@ namespace ordeal::search {
 
 /// The shortest fault.
 inline constexpr Duration kBrief = milliseconds(100);
+/// How long the clients of some runs wait. A server's own retries show only to a client that still waits.
+inline constexpr Duration kPatientTimeout = seconds(8);
 
 /// How a trial was made. Only older records have kReuse.
 enum class Method : std::uint8_t { kScene, kAimed, kSequence, kFailover, kDense, kReuse, kReplay };
@@ -24,7 +26,7 @@ using Events = std::vector<FaultEvent>;
 struct Trial {
   Events events;
   Method method = Method::kReplay;
-  std::string scene = {};  ///< the name of a fixed scene, or the key of the way to its point
+  std::string scene = {};  ///< its name in the opening, or the key of the way to its point
 
   friend bool operator==(const Trial&, const Trial&) = default;
 };
@@ -43,12 +45,15 @@ struct Job {
   [[nodiscard]] std::uint64_t key() const;
   /// The options of the system, which decide how it uses its files.
   [[nodiscard]] std::string settings() const;
+  [[nodiscard]] bool is_patient() const { return base.client.operation_timeout == kPatientTimeout; }
   /// It has no faults, and only shows whether the system and its client take long values.
   [[nodiscard]] bool tries_long_values() const {
     return explores && trials.empty() && base.workload.value_size > 0;
   }
 };
 
+/// In the first round.
+[[nodiscard]] FaultEvent timed(Duration at, Duration length, FaultRequest request);
 /// When the event is over at the latest, from the start of its round.
 [[nodiscard]] Duration end_of(const FaultEvent& event);
 [[nodiscard]] std::uint32_t rounds_of(const Events& events);

@@ -5,6 +5,7 @@
 #include "common/byte_text.h"
 #include "common/message_fault.h"
 #include "controller/campaign/file_calls.h"
+#include "controller/campaign/interrupt.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/search/symptoms.h"
 #include "controller/store/document.h"
@@ -113,6 +114,7 @@ class ResultReader {
       start_ = load->from;
       record_.load = load->to - load->from;
       if (!record_.job.trials.empty()) read_played();
+      if (!record_.failed()) read_doubts();
     }
     record_.had_leader = !result_.info.leaders.empty();
     record_.was_starved = result_.driver && result_.driver->wake.p99 > kLatenessMax;
@@ -157,6 +159,19 @@ class ResultReader {
       const Value::Map call = fault.call.as_map() != nullptr ? *fault.call.as_map() : Value::Map();
       played->faults.push_back({event, fault.asked - start_, fault.that_node, had_effect(fault),
                                 JsonFields::member<std::vector<std::string>>(call, "before")});
+    }
+  }
+
+  void read_doubts() {
+    // A single trial shows which faults the system never promised to survive.
+    if (result_.beyond_promise && record_.job.trials.size() == 1) return;
+    // Any reason against a run makes its last round inconclusive, also one that concerns no trial.
+    const bool has_reason = !record_.is_decided() && !campaign::interrupted();
+    for (const report::RoundResult& round : result_.verdict.rounds) {
+      Played* played = played_at(round.began - start_);
+      if (played != nullptr && round.outcome != report::RoundOutcome::kPassed &&
+          (has_reason || !round.recovered_in) && std::ranges::any_of(played->faults, &Injected::had_effect))
+        played->doubt = &round == &result_.verdict.rounds.back() && has_reason ? record_.says : round.why;
     }
   }
 

@@ -70,15 +70,20 @@ Cuts bridge(const Nodes& target, const ClusterView& cluster, Rng& rng) {
   return cuts;
 }
 
-Cuts one_way(const Nodes& target, const ClusterView& cluster, Rng& rng) {
-  const Nodes rest = without(cluster.nodes, target);
+Cuts inbound(const Nodes& target, const ClusterView& cluster, Rng& /*rng*/) {
   Cuts cuts;
-  if (rng.chance(1, 2)) {
-    cut_one_way(target, rest, cuts);
-  } else {
-    cut_one_way(rest, target, cuts);
-  }
+  cut_one_way(without(cluster.nodes, target), target, cuts);
   return cuts;
+}
+
+Cuts outbound(const Nodes& target, const ClusterView& cluster, Rng& /*rng*/) {
+  Cuts cuts;
+  cut_one_way(target, without(cluster.nodes, target), cuts);
+  return cuts;
+}
+
+Cuts one_way(const Nodes& target, const ClusterView& cluster, Rng& rng) {
+  return rng.chance(1, 2) ? outbound(target, cluster, rng) : inbound(target, cluster, rng);
 }
 
 Cuts random_pairs(const Nodes& /*target*/, const ClusterView& cluster, Rng& rng) {
@@ -108,6 +113,8 @@ const std::vector<Shape>& all_shapes() {
       {"bridge", 3, {"leader", "follower", "one"}, false, bridge},
       {"one-way", 2, {"leader", "follower", "one", "minority"}, true, one_way},
       {"random", 2, {}, false, random_pairs},
+      {"inbound", 2, {"leader", "follower", "one", "minority"}, true, inbound},
+      {"outbound", 2, {"leader", "follower", "one", "minority"}, true, outbound},
   };
   return all;
 }

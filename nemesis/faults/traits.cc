@@ -19,6 +19,8 @@ constexpr std::array kPartitionShapes{
     ShapeTraits{"bridge", kEverywhere, kRandom, kKeepsRunning, ""},
     ShapeTraits{"one-way", kEverywhere, kRandom, kKeepsRunning, ""},
     ShapeTraits{"random", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{"inbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{"outbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
 };
 constexpr std::array kKillShapes{
     ShapeTraits{"", kEverywhere, kRandom, kStops, "down"},

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <chrono>
 #include <cstdio>
@@ -25,6 +26,7 @@
 #include <fstream>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -34,20 +36,33 @@ namespace {
 /// A process that exits at once must not take a whole processor.
 constexpr timespec kRestartDelay{0, 200'000'000};
 
-/// The last line, or the message above a stack trace of Go or the JVM.
-std::string last_words(const std::string& log) {
+/// As the C library, glog, the sanitizers, Go and Rust announce their end.
+bool names_crash(std::string_view line) {
+  return line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
+         std::ranges::any_of(std::array{"Assertion `", "Assertion '", "Assertion failed",
+                                        "Check failed: ", "' panicked at ", "SUMMARY: "},
+                             [&](const char* words) { return line.find(words) != std::string_view::npos; });
+}
+
+/// The assertion or panic above a stack trace or the registers, or else the last line.
+std::string last_words(const std::string& log, std::streamoff from) {
+  // After more lines of anything but Go's stacks, the program has gone on running.
+  constexpr int kTrailerLinesMax = 60;
   std::ifstream stream(log);
+  stream.seekg(from);
   std::string last;
-  std::string panic;
+  std::string cause;
+  int trailer = 0;
   for (std::string line; std::getline(stream, line);) {
-    if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) panic = line;
-    if (line.starts_with('\t') && line.find(".go:") != std::string::npos && !panic.empty()) {
-      last = panic;
-    } else if (!line.empty() && !line.starts_with("\tat ") && !line.starts_with("\t... ")) {
-      last = std::move(line);
-    }
+    if (line.empty() || line.starts_with("\tat ") || line.starts_with("\t... ")) continue;
+    // Rust has the message on a line of its own.
+    if (trailer++ == 0 && cause.ends_with(':')) cause += " " + line;
+    if (names_crash(line)) cause = line;
+    if (names_crash(line) || (line.starts_with('\t') && line.find(".go:") != std::string::npos)) trailer = 0;
+    if (trailer > kTrailerLinesMax) cause.clear();
+    last = std::move(line);
   }
-  return last;
+  return cause.empty() ? last : cause;
 }
 
 std::streamoff end_of_log(const std::string& log) {
@@ -270,7 +285,7 @@ class Runner {
                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     repeat_go_signal(running.log, running.log_start);
     // Marked for who looks into our own log for the reason.
-    if (const std::string words = last_words(running.log); !words.empty())
+    if (const std::string words = last_words(running.log, running.log_start); !words.empty())
       std::fprintf(stderr, "[error] %s: %s\n", running.name.c_str(), words.c_str());
   }
 

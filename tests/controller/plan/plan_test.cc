@@ -312,7 +312,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "delete-pod, request, dns, rollout, evict, scale, upgrade"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: partition, shape: third}]}",
                 "plan.yaml:2: faults.events[0] is invalid: unknown shape 'third'; allowed: isolate-one, "
-                "halves, majority-ring, bridge, one-way, random"},
+                "halves, majority-ring, bridge, one-way, random, inbound, outbound"},
         Refused{"version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: kill, target: n7}]}",
                 "plan.yaml:2: faults.events[0] is invalid: target 'n7' names n7, but the nodes are n1 to n5"},
         Refused{"version: 1\nfaults: {random: {kinds: [quake]}}",

@@ -169,6 +169,91 @@ TEST(SearchPlanner, TriesEveryPointOfACorrectSystemWithEveryAction) {
     EXPECT_GT(planner.experience().effort(method).trials, 0U) << to_text(method);
 }
 
+Scope scope_with_disks_and_a_leader() {
+  Scope scope = imagined_scope();
+  scope.bases.push_back(scope.bases.front());
+  scope.bases.back().workload.name = "set";
+  scope.may_be_patient = true;
+  for (const char* shape : {"sync-error", "error", "full", "short-write"})
+    scope.repertoire.requests.push_back({"disk", shape, "one"});
+  for (const char* shape : {"inbound", "outbound"})
+    scope.repertoire.requests.push_back({"partition", shape, "leader"});
+  return scope;
+}
+
+TEST(SearchPlanner, OpensWithEachFailingCallAtEachNodeAndCutsOfTheLeader) {
+  Planner planner(scope_with_disks_and_a_leader(), {});
+  std::set<std::string> calls;
+  std::set<std::string> cuts;
+  explore(planner, 12, [&](const Job& job) {
+    for (const Trial& trial : job.trials) {
+      for (const FaultEvent& event : trial.method == Method::kScene ? trial.events : Events()) {
+        const FaultRequest& request = event.request;
+        if (request.fault == "disk")
+          calls.insert(fmt::format("{} {} {}", request.shape, request.target, request.figures.size()));
+        if (request.fault == "partition" && job.is_patient())
+          cuts.insert(request.shape + " in " + job.base.workload.name);
+      }
+    }
+    Record record = imagine(job, kNoBug);
+    record.had_leader = true;
+    return record;
+  });
+  EXPECT_THAT(calls, SizeIs(4 * 3 * 2));
+  EXPECT_THAT(cuts, ElementsAre("inbound in set", "outbound in set"));
+}
+
+TEST(SearchPlanner, PlaysAnUnclearTrialAgainAlone) {
+  for (const bool stays_unclear : {false, true}) {
+    Planner planner(imagined_scope(), {});
+    explore(planner, 10, kNoBug);
+    ASSERT_EQ(summarise(planner).exit_code(), 0);
+    Record record = imagine(job_of({kKill, kPause, kKill}), kNoBug);
+    record.played[1].doubt = "Ordeal itself was stalled";
+    planner.add({*parse_record(print_record(record), std::nullopt)});
+    EXPECT_THAT(summarise(planner).text(), ::testing::StartsWith("No verdict"));
+    int repetitions = 0;
+    explore(planner, 4, [&](const Job& job) {
+      Record again = imagine(job, kNoBug);
+      if (job.plan().fault_events != job_of({kPause}).plan().fault_events) return again;
+      ++repetitions;
+      again.played[0].doubt = stays_unclear ? "no recovery was seen" : "";
+      return again;
+    });
+    EXPECT_EQ(repetitions, stays_unclear ? 2 : 1);
+    EXPECT_EQ(summarise(planner).exit_code(), stays_unclear ? 2 : 0);
+    ASSERT_THAT(planner.doubts(), SizeIs(stays_unclear ? 1 : 0));
+    if (stays_unclear) {
+      EXPECT_EQ(planner.doubts().front().text(), "pause: no recovery was seen");
+    }
+  }
+}
+
+TEST(SearchPlanner, AFailureWithoutTheFaultsOfAProblemIsACandidateOfItsOwn) {
+  Planner planner(imagined_scope(), {});
+  planner.add({imagine(job_of({kPowerOfAll}), kAnyFault)});
+  explore(planner, 3, after(kPowerOfAll));
+  planner.add({imagine(job_of({kPause}), kAnyFault)});
+  EXPECT_THAT(sentences(planner), ElementsAre("Cutting the power of all nodes leads to a lost write.",
+                                              "Pausing a node may lead to a lost write."));
+}
+
+TEST(SearchPlanner, ACrashAfterTheSameFaultsRepeatsWhateverItsLastLineIs) {
+  Planner planner(imagined_scope(), {});
+  planner.add({imagine(job_of({kKill}), kAnyFault, crash("bad checksum"))});
+  explore(planner, 3, [](const Job& job) { return imagine(job, kAnyFault, crash("record is too short")); });
+  EXPECT_THAT(sentences(planner), ElementsAre("Killing a node leads to a crash."));
+}
+
+TEST(SearchPlanner, NamesAFileWhoseWritesItCannotSee) {
+  Planner planner(imagined_scope(), {});
+  Record record = imagine(job_of({kKill}), kNoBug);
+  for (const char* file : {"log", "journal", "."})
+    record.sightings.push_back({0, 0, {"", {"sync", file, "itself"}}, {}, false, 500});
+  planner.add({record});
+  EXPECT_THAT(unseen_writes(planner.catalogue()), ElementsAre(HasSubstr("writes to journal.")));
+}
+
 TEST(SearchPlanner, GivesLongValuesToSomeRunsOnlyIfTheSystemKeepsThem) {
   for (const bool keeps : {true, false}) {
     Scope scope = imagined_scope();

@@ -259,6 +259,8 @@ class Starting(FolderTest):
 
     def test_a_crash_is_quoted_by_its_message_and_not_by_its_stack(self):
         for words, stack in (("panic: index 7", "\n\ngoroutine 1 [running]:\nmain.main()\n\tmain.go:8 +0x1d"),
+                             ("a.c:12: load: Assertion `header' failed.", "\nSIGABRT: abort\n\ngs     0x0"),
+                             ("thread 'main' panicked at a.rs:1:1:", "\nno header\nnote: run with BACKTRACE"),
                              ("java.io.EOFException", "\n\tat Log.read(Log.java:8)\n\t... 3 more")):
             self.write("trace", words + stack + "\n")
             self.describe(node={"processes": {"db": ["sh", "-c", "cat {{folder}}/trace; exit 2"]}})

@@ -118,6 +118,14 @@ TEST(Partition, OneWayCutsOneDirectionAndEitherAtSomeTime) {
   EXPECT_EQ(from_target.size(), 2U);
 }
 
+TEST(Partition, InboundAndOutboundCutOneFixedDirection) {
+  const auto in = cuts_of("inbound", "leader", cluster(5, 2), 1);
+  const auto out = cuts_of("outbound", "leader", cluster(5, 2), 1);
+  EXPECT_EQ(std::pair(in.size(), out.size()), std::pair(4UL, 4UL));
+  EXPECT_EQ(std::ranges::count(in, NodeId(2), &Cut::to), 4);
+  EXPECT_EQ(std::ranges::count(out, NodeId(2), &Cut::from), 4);
+}
+
 TEST(Partition, EveryShapeGivesSortedPairsWithoutRepeatsOrSelves) {
   for (const std::string_view shape : Partition().shapes()) {
     for (std::uint64_t seed = 0; seed < 100; ++seed) {
@@ -136,7 +144,8 @@ TEST(Partition, RefusesWhatDoesNotFitAndSaysWhatDoes) {
     return status.ok() ? std::string("accepted") : status.error().message;
   };
   EXPECT_EQ(refusal({"partition", "third", ""}, 5),
-            "unknown shape 'third'; allowed: isolate-one, halves, majority-ring, bridge, one-way, random");
+            "unknown shape 'third'; allowed: isolate-one, halves, majority-ring, bridge, one-way, random, "
+            "inbound, outbound");
   EXPECT_EQ(refusal({"partition", "isolate-one", "majority"}, 5),
             "shape isolate-one does not take target 'majority'; allowed: leader, follower, one, or one node "
             "such as n1");
