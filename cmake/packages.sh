@@ -19,7 +19,7 @@ ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc li
 ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
 # The systems of other makers in systems/. Installed without starting what they would run by themselves.
 ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patroni python3-etcd python3-psycopg2 zookeeper python3-kazoo
-  mariadb-server galera-4 rsync python3-pymysql rabbitmq-server python3-amqp nats-server)
+  mariadb-server galera-4 rsync python3-pymysql rabbitmq-server python3-amqp nats-server openvswitch-switch)
 # An engine of the tests' own, and what its compose project runs. Debian 13 has the client in a package of its own.
 ORDEAL_DOCKER_PACKAGES=(docker.io 'docker-cli?' curl etcd-server)
 # The programs in the images of docs/examples/shop, and the one with which Ordeal reads SQLite.
