@@ -113,10 +113,16 @@ std::string step_rows(const Witness& witness, bool numbered) {
   return fit_output(out, 4) + omission_row(witness.stuck.size() - shown);
 }
 
-/// What `write` printed for a right write, and for the first wrong one of each kind.
+/// What `write` printed for a right write, and for the first wrong one of each kind, unless that is all the
+/// same.
 std::string reply_rows(const Finding& finding) {
+  const auto& examples = detail_list(finding.details, "examples");
+  const auto is_like_first = [&](const Value& each) {
+    return detail_text(each, "reply") == detail_text(examples.front(), "reply");
+  };
+  if (examples.size() > 1 && std::ranges::all_of(examples, is_like_first)) return "";
   std::string out;
-  for (const Value& example : detail_list(finding.details, "examples")) {
+  for (const Value& example : examples) {
     if (const std::string reply = detail_text(example, "reply"); !reply.empty())
       out += fmt::format("  the reply to a {} write: {}\n", terminal_text(detail_text(example, "state")),
                          brief_sentence(reply));

@@ -16,15 +16,20 @@ namespace ordeal::cli {
 namespace {
 
 constexpr std::size_t kRoundsShownMax = 20;
-constexpr std::size_t kRoundsBesideFailure = 10;
+constexpr std::size_t kRoundsBesideFailure = 5;
 constexpr std::size_t kRoundReasonMax = 200;
-constexpr std::size_t kRoundCommandsMax = 3;
+
+/// Its column `data` says why it failed.
+bool has_only_wrong_data(const report::RoundResult& round) {
+  return round.outcome == report::RoundOutcome::kFailed && !round.never_recovered &&
+         !round.anomalies.empty() && std::ranges::all_of(round.anomalies, &report::RoundAnomaly::of_data);
+}
 
 /// Each reason once, with its rounds.
 std::vector<std::string> reason_lines(const std::vector<report::RoundResult>& shown, bool clips) {
   std::vector<std::pair<std::string, std::vector<std::uint32_t>>> reasons;
   for (const report::RoundResult& round : shown) {
-    if (round.why.empty() || report::has_only_known(round)) continue;
+    if (round.why.empty() || report::has_only_known(round) || (clips && has_only_wrong_data(round))) continue;
     auto same = std::ranges::find_if(reasons, [&](const auto& each) { return each.first == round.why; });
     if (same == reasons.end()) same = reasons.insert(same, {round.why, {}});
     same->second.insert(std::ranges::upper_bound(same->second, round.number), round.number);
@@ -77,7 +82,7 @@ std::string rounds_text(const campaign::RunResult& result) {
 std::string replay_text(const campaign::RunResult& result) {
   const std::vector<report::RoundResult> failed = report::first_failures(result.verdict.rounds);
   std::string out;
-  for (std::size_t i = 0; i < failed.size() && (i < kRoundCommandsMax || is_verbose()); ++i) {
+  for (std::size_t i = 0; i < failed.size() && (out.empty() || is_verbose()); ++i) {
     // Not wrapped, because somebody copies it.
     if (const std::string command = report::replay_command(result.info, failed[i]); !command.empty())
       out += fmt::format("round {} alone: {}\n", failed[i].number, terminal_text(command, command.size()));

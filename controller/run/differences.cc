@@ -359,7 +359,8 @@ Value Differences::conclude(Duration since, Duration recovery) const {
                                     {"writes", std::move(writes)}});
     }
   }
-  if (found.empty() && varying.empty()) return {};
+  // A stated count of zero shows in no other line, and the verdict must know that it was checked.
+  if (found.empty() && varying.empty() && statement_.find("footprint") == nullptr) return {};
   return Value::Map{{"found", std::move(found)},
                     {"varying", Value::List(varying.begin(), varying.end())},
                     {"statement", statement_}};

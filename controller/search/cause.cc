@@ -1,5 +1,6 @@
 #include "controller/search/cause.h"
 
+#include "common/text_parts.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/search/fault_roles.h"
 
@@ -67,6 +68,36 @@ std::string event_words(const FaultEvent& event, const Roles& roles) {
   if (const std::size_t at = words.find("{}"); at != std::string::npos)
     words.replace(at, 2, target_words(event, roles));
   return words + moment_words(event);
+}
+
+bool names_one_node(const FaultEvent& event) {
+  return !event.trigger && parse_node_name(event.request.target) != kNoNode;
+}
+
+/// Each with the words that join it to the one before. The same fault at one node after another is one step.
+std::vector<std::string> step_words(const Events& events, const Roles& roles) {
+  std::vector<std::string> steps;
+  std::string single;  // The target of the step before, if that was one fault.
+  for (std::size_t i = 0, end = 1; i < events.size(); i = end++) {
+    const auto continues = [&](const FaultEvent& last, const FaultEvent& next) {
+      return names_one_node(last) && names_one_node(next) && next.round > last.round &&
+             next.request.target > last.request.target && label_of(next.request) == label_of(last.request);
+    };
+    while (end < events.size() && continues(events[end - 1], events[end])) ++end;
+    FaultEvent event = events[i];
+    if (end == i + 1 && names_one_node(event) && event.request.target == single)
+      event.request.target = kThatNode;
+    single = end == i + 1 ? events[i].request.target : "";
+    const bool overlaps =
+        i > 0 && event.round == events[i - 1].round && !event.trigger && event.at < end_of(events[i - 1]);
+    const std::string words = event_words(event, roles);
+    steps.push_back(
+        (i == 0     ? ""
+         : overlaps ? ", and meanwhile "
+                    : ", and then ") +
+        (end == i + 1 ? words : replace_all(words, "a node", fmt::format("{} nodes in turn", end - i))));
+  }
+  return steps;
 }
 
 std::string wide_fault(const FaultRequest& request) {
@@ -165,20 +196,16 @@ std::string Cause::wide_name() const {
 
 std::string Cause::sentence(bool is_proven) const {
   constexpr std::size_t kToldMax = 4;
-  std::string text = events.empty() ? "the load alone" : "";
-  for (std::size_t i = 0; i < events.size() && events.size() <= kToldMax; ++i) {
-    const bool overlaps = i > 0 && events[i].round == events[i - 1].round && !events[i].trigger &&
-                          events[i].at < end_of(events[i - 1]);
-    text += (i == 0 ? "" : overlaps ? ", and meanwhile " : ", and then ") + event_words(events[i], roles);
-  }
-  if (events.size() > kToldMax) text = fmt::format("a sequence of {} faults", events.size());
+  const std::vector<std::string> steps = step_words(events, roles);
+  std::string text = events.empty() ? "the load alone" : fmt::format("{}", fmt::join(steps, ""));
+  if (steps.size() > kToldMax) text = fmt::format("a sequence of {} faults", events.size());
   text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   const std::string result = kind == Symptom::Kind::kOutage ? "outage" : symptom;
   const bool is_plural = result.ends_with('s') && !result.ends_with("ss");
   const char* article = is_plural || result.ends_with(" work") ? ""
                         : result.find_first_of("aeiou") == 0   ? "an "
                                                                : "a ";
-  return fmt::format("{}{} {} {}{}{}.", text, events.size() > 1 && events.size() <= kToldMax ? "," : "",
+  return fmt::format("{}{} {} {}{}{}.", text, steps.size() > 1 && steps.size() <= kToldMax ? "," : "",
                      is_proven ? "leads to" : "may lead to", article, result,
                      crash_words.empty() || component.empty() ? "" : " of " + component);
 }

@@ -31,7 +31,7 @@ constexpr int kFalseStartsMax = 3;
 constexpr Duration kStartsApart = milliseconds(400);
 constexpr Duration kRemindEvery = seconds(10);
 /// After the search's time, its last runs are told to end, and later killed.
-constexpr Duration kStopAfter = seconds(10);
+constexpr Duration kStopAfter = seconds(8);
 constexpr Duration kKillAfter = seconds(27);
 
 /// Workers that are forked later count in it too. It lasts as long as the process.
@@ -70,7 +70,8 @@ class Search {
         next_start = now + kStartsApart;
       }
       const Duration overtime = options_.ends_on_time ? Duration() - left : Duration();
-      if (campaign::interrupted() || !status.ok() || overtime > kStopAfter) stop_workers(now);
+      if (campaign::interrupted() || !status.ok() || overtime > kStopAfter)
+        stop_workers(now, overtime > kStopAfter);
       if (overtime > kKillAfter && !std::exchange(has_cut_off_, true)) signal_workers(SIGKILL);
       if (Status taken = take_ended(); status.ok()) status = std::move(taken);
       hooks_.progress(ledger_.summary(), now - began, workers_.size(), *faults_);
@@ -87,12 +88,10 @@ class Search {
   }
 
   /// A run heals its faults and reads its data back before it ends, which may take a minute.
-  void stop_workers(MonotonicTime now) {
-    if (!told_to_stop_) {
-      signal_workers(SIGTERM);
-    } else if (now < *told_to_stop_ + kRemindEvery) {
-      return;
-    }
+  /// After a second signal, which `insists` sends, it does not wait for those reads.
+  void stop_workers(MonotonicTime now, bool insists) {
+    if (told_to_stop_ && now < *told_to_stop_ + kRemindEvery) return;
+    if (!told_to_stop_ || insists) signal_workers(SIGTERM);
     told_to_stop_ = now;
     if (!workers_.empty())
       hooks_.note(fmt::format("stopping: waiting for {} to heal and end. Press Ctrl-C to skip this",

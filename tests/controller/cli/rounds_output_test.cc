@@ -53,7 +53,7 @@ TEST(RoundsOutput, OfHundredsOnlyTheWorstAreShown) {
   std::vector rounds(300, report::sample_rounds().front());
   rounds.back() = report::sample_rounds().back();
   EXPECT_THAT(rounds_text(rounds, 110), HasSubstr("kill <redis>"));
-  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 14);
+  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 9);
   EXPECT_EQ(std::ranges::count(rounds_text(rounds, std::nullopt), '\n'), 304);
 }
 
@@ -61,6 +61,14 @@ TEST(RoundsOutput, OneCauseIsSaidOnce) {
   std::vector rounds(3, report::sample_rounds().back());
   for (std::uint32_t i = 0; i < rounds.size(); ++i) rounds[i].number = i + 1;
   EXPECT_THAT(rounds_text(rounds, 110), HasSubstr("3 failed\n  rounds 1, 2, 3: nobody was served"));
+}
+
+TEST(RoundsOutput, NoReasonRepeatsTheColumnOfTheData) {
+  std::vector rounds = {report::sample_rounds().back()};
+  rounds[0].never_recovered = false;
+  rounds[0].anomalies = {{"lost", 3, true, true, 3, 3}};
+  EXPECT_THAT(rounds_text(rounds, 110), Not(HasSubstr("round 3: ")));
+  EXPECT_THAT(rounds_text(rounds, std::nullopt), HasSubstr("round 3: "));
 }
 
 TEST(RoundsOutput, ALineCallsNoWriteWrongBeforeTheVerdict) {

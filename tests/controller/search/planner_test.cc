@@ -245,6 +245,15 @@ TEST(SearchPlanner, ACrashAfterTheSameFaultsRepeatsWhateverItsLastLineIs) {
   EXPECT_THAT(sentences(planner), ElementsAre("Killing a node leads to a crash."));
 }
 
+TEST(SearchPlanner, TellsOneFaultAtSeveralNodesAsOneStep) {
+  Job job = job_of({{"pause", "", "n1"}, {"pause", "", "n2"}, {"kill", "", "n2"}, {"pause", "", "n2"}});
+  job.trials = {{job.plan().fault_events}};
+  Planner planner(imagined_scope(), {});
+  planner.add({imagine(job, kAnyFault)});
+  EXPECT_THAT(sentences(planner), ElementsAre("Pausing 2 nodes in turn, and then killing a node, and then "
+                                              "pausing that node, may lead to a lost write."));
+}
+
 TEST(SearchPlanner, NamesAFileWhoseWritesItCannotSee) {
   Planner planner(imagined_scope(), {});
   Record record = imagine(job_of({kKill}), kNoBug);
