@@ -13,6 +13,7 @@ from shop import ORDEAL, shell, wait_for
 
 LOSSY = {"MODE": "lossy", "WORK_SECONDS": "0.3"}
 # Only a worker that is far behind surely holds a job when it is killed.
+# The second fault waits until a count has shown that loss, which otherwise may belong to either round.
 TWO_ROUNDS = """\
 version: 1
 load: {rate: 9}
@@ -20,9 +21,9 @@ expect: {operations: 3, recovery: 4s}
 faults:
   events:
     - {round: 1, at: 1s, for: 500ms, fault: kill, target: worker}
-    - {round: 2, at: 0s, for: 500ms, fault: pause, target: web}
+    - {round: 2, at: 8s, for: 500ms, fault: pause, target: web}
 """
-RUN = ["run", "--system", "desk", "--plan", "plan.yaml"]
+RUN = ["run", "--system", "desk", "--plan", "plan.yaml", "--no-control"]
 
 
 class DailyUse(Application):
@@ -71,6 +72,7 @@ class Long(DailyUse):
 
     def test_the_printed_lines_repeat_a_round_and_accept_it(self):
         said = self.ordeal(*RUN, **LOSSY).stdout
+        self.assertIn("round 1 alone: ", said)
         command = shlex.split(re.search(r"(?m)^round 1 alone: ordeal (.*)", said)[1])
         self.assertEqual(command, [*RUN, "--only", "kill worker"])
         alone = self.ordeal(*command, **LOSSY)
