@@ -16,6 +16,7 @@ constexpr std::size_t kDeliveriesPerNodeMax = 20;
 constexpr std::size_t kSilentTimersMax = 100;
 constexpr std::size_t kOlderMessagesMax = 5;
 constexpr std::size_t kRetriesMax = 3;
+constexpr std::uint64_t kContestPercent = 12;
 
 class Director {
  public:
@@ -29,6 +30,8 @@ class Director {
         busy_percent_(percent(30) ? 70 : 5) {}
 
   void run() {
+    // Two nodes must be a minority.
+    if (names_.size() > 3 && percent(kContestPercent)) contest();
     for (; reigns_left_-- > 0; is_interrupted_ = false) reign();
     // What a node asks for shows what it still knows.
     variation_ = {};
@@ -75,6 +78,41 @@ class Director {
     if (percent(25)) repeat_messages(any_but({leader_}), world_.messages().size());
     if (percent(30)) leave_unfinished();
     if (percent(20)) crash(percent(50) ? leader_ : any_but({}));
+  }
+
+  /// Leaders replace each other before any reaches a majority. Each tells one witness of a request, and the
+  /// next is elected without those two. So a request that one node has lost can return with its witness.
+  void contest() {
+    Group informed;
+    std::string witness;
+    std::string heir;  // the witness before that
+    for (std::int64_t left = rng_.between(2, 3); left >= 0; --left) {
+      const std::string next = !heir.empty() && percent(80) ? heir : any_but(informed);
+      const std::string old = std::exchange(leader_, next);
+      win_without(informed);
+      if (left == 0) break;
+      heir = std::exchange(witness, !old.empty() && old != next && percent(70) ? old : any_but({next}));
+      part(informed = {next, witness});
+      const std::size_t first = operations();
+      request(next);
+      await(first);
+    }
+    settle();
+    read_all_keys();
+    is_interrupted_ = false;
+  }
+
+  /// Stops as soon as `leader_` has its role, before anybody has heard of that.
+  void win_without(Group avoided) {
+    Group voters = {leader_};
+    for (avoided.insert(leader_); voters.size() <= names_.size() / 2;)
+      avoided.insert(*voters.insert(any_but(avoided)).first);
+    part(voters);
+    leaders_.insert(leader_);
+    for (int tries = 0; tries < 3; ++tries) {
+      fire(leader_);
+      if (settle(SIZE_MAX, leader_)) return;
+    }
   }
 
   Group majority(Group group, const std::string& avoided) {

@@ -29,6 +29,12 @@ COUNTS_AN_OLD_REPLY = [
     ("index > self.commit_index and", "len(self.log) > index > self.commit_index and"),
     ("self.next_index[peer] = self.match_index[peer] + 1",
      "self.next_index[peer] = min(self.match_index[peer] + 1, len(self.log))")]
+REFUSES_A_REPLACED_ENTRY = [
+    ("                self.log[index:] = [entry]\n", """\
+                self.log[index:] = [entry]
+                for place in [place for place in self.waiting if place[0] == index and place[1] != entry["term"]]:
+                    self.reply(self.waiting.pop(place), type="error", code=11)
+""")]
 
 # Raises an exception at any fault but a delay.
 STRICT = """from node import Node
@@ -69,6 +75,7 @@ class Long(NodeTest):
     def test_each_mistake_is_found_three_times_and_shrinks(self):
         for lab, check, edits in [(15, "one-vote-a-term", VOTE_BEFORE_TERM),
                                   (14, "linearizable|second-opinion", OLD_REPLY_CONFIRMS_READ),
+                                  (14, "linearizable|second-opinion", REFUSES_A_REPLACED_ENTRY),
                                   (14, "commit-rule", COUNTS_AN_OLD_REPLY)]:
             for first in 1000, 2000, 3000:
                 with self.subTest(check=check, first=first):
