@@ -282,6 +282,7 @@ Result<double> take_own(const RunMeter& run, const Measure& measure) {
       values.push_back(sample.value);
   }
   if (values.empty()) return invalid_argument("no node reported it in the window");
+  if (std::ranges::min(values) < 0) return invalid_argument("a negative value was reported");
   if (measure.percentile > 0) return quantile_of(std::move(values), measure.percentile);
   if (measure.statistic == "min") return std::ranges::min(values);
   if (measure.statistic == "max") return std::ranges::max(values);
@@ -389,8 +390,9 @@ std::string why_unmeasurable(const Measure& measure, const Plan& plan, bool simu
            "[real]'";
   if (source == Source::kCounts && system.has_client_programs)
     return fmt::format("only built-in protocols can be measured by '{}'", measure.kind->name);
-  if (source == Source::kSamples && !plan.maelstrom)
-    return "only your own nodes report measures. Name their program in the plan's section maelstrom";
+  if (source == Source::kSamples && !plan.maelstrom && !(system.has_folder && has_own_workload(plan)))
+    return "only your own nodes report measures, and so do the answers in a system's own workload. Name the "
+           "nodes' program in the plan's section maelstrom, or that workload in workload.name";
   if (source == Source::kLeaders && plan.maelstrom)
     return "Ordeal does not know which of your nodes leads. Let them report elections as a measure of their "
            "own";

@@ -1,5 +1,6 @@
 #include "controller/experiments/runner/runner.h"
 
+#include "checkers/final_reads.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/words.h"
@@ -47,6 +48,23 @@ bool may_hide_violation(const report::VerdictRecord& verdict) {
          std::ranges::any_of(verdict.vacuous, [](const VacuousReason& reason) {
            return reason.code == VacuousReason::kFinalReadsUnanswered || reason.code == "keys-unread";
          });
+}
+
+/// The numbers in those answers of the load that are maps, each at the time of its request.
+std::vector<NodeSample> samples_in_answers(const HistoryTable& history) {
+  std::vector<NodeSample> samples;
+  for (const OperationRow& row : history.operations()) {
+    if (!row.completed() || is_marked_examiner(history, row.invoke)) continue;
+    const Op answer = history.op(row.complete);
+    if (answer.type != OpType::kOk || answer.value.as_map() == nullptr) continue;
+    const Duration time = history.op(row.invoke).time;
+    for (const auto& [name, value] : *answer.value.as_map()) {
+      if (const std::int64_t* whole = value.as_int())
+        samples.push_back({name, static_cast<double>(*whole), answer.node, time});
+      if (const double* number = value.as_double()) samples.push_back({name, *number, answer.node, time});
+    }
+  }
+  return samples;
 }
 
 RunRecord record_of(const Variant& plan, const campaign::RunResult& result,
@@ -158,8 +176,11 @@ Result<RunRecord> Runner::run_one(RunKey run, bool stored) const {
   options.plan.seed = run.seed;
   options.store = stored ? folder_.store().string() : "";
   std::vector<NodeSample> samples;
+  const bool is_of_own_nodes = options.plan.maelstrom.has_value();
   const Result<campaign::RunResult> result =
-      options.plan.maelstrom ? run_own_nodes(options, samples) : campaign::run_campaign(std::move(options));
+      is_of_own_nodes ? run_own_nodes(options, samples) : campaign::run_campaign(std::move(options));
+  if (result.ok() && !is_of_own_nodes && has_own_workload(prepared_[run.plan].plan))
+    samples = samples_in_answers(result->history);
   if (result.ok() && result->agreement.ok()) return record_of(experiment_.plans[run.plan], *result, samples);
   const Error& error = result.ok() ? result->agreement.error() : result.error();
   return Error{error.code,
