@@ -32,8 +32,9 @@ COUNTS_AN_OLD_REPLY = [
 REFUSES_A_REPLACED_ENTRY = [
     ("                self.log[index:] = [entry]\n", """\
                 self.log[index:] = [entry]
-                for place in [place for place in self.waiting if place[0] == index and place[1] != entry["term"]]:
-                    self.reply(self.waiting.pop(place), type="error", code=11)
+                for place in list(self.waiting):
+                    if place[0] == index and place[1] != entry["term"]:
+                        self.reply(self.waiting.pop(place), type="error", code=11)
 """)]
 
 # Raises an exception at any fault but a delay.
