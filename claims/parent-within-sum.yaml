@@ -24,7 +24,9 @@ claim:
     a page still had {parts} part, from the healthy one.
   piloted: true
   changed: the experiment.
-setup: n1 calls n2, which calls n3, n4 and n5 one after another.
+setup: >-
+  n1 calls n2, which calls n3, n4 and n5 one after another. A request for which no time is left to make any call
+  counts as not served.
 plan:
   nodes: 5
   time_limit: 4s
@@ -45,12 +47,14 @@ factors:
 checks:
   - {id: served, measure: own, name: served, from: 2s, to: 3500ms, least: 99, label: the percentage of requests served}
   - {measure: own, name: waited, of: max, from: 2s, to: 3500ms, most: 499, label: the longest wait in ms}
-  # A page of fallbacks alone counts as served, so only these can show a timeout that is too short.
+  # A page of fallbacks alone counts as served, so these show a timeout that cuts off a healthy dependency.
   - {measure: own, name: parts, from: 2s, to: 3500ms, least: 1.99, where: {frozen: one frozen},
      label: the parts of a page that came from its two healthy dependencies}
   - {id: parts, measure: own, name: parts, from: 2s, to: 3500ms, least: 0.99, where: {frozen: two frozen},
      label: the parts of a page that came from its healthy dependency}
 controls:
+  - {measure: own, name: served, from: 2s, to: 3500ms, most: 1, with: {maelstrom.args.0: parent_ms=5},
+     label: the percentage of requests served with a timeout of 5 ms}
   - {measure: own, name: parts, from: 2s, to: 3500ms, most: 0.01, with: {maelstrom.args.0: parent_ms=150},
      label: the parts of a page with one frozen and a timeout of 150 ms}
   - {measure: own, name: waited, from: 2s, to: 3500ms, least: 600,

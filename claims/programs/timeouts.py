@@ -1,8 +1,12 @@
 #!/usr/bin/env python3
-"""n1 calls n2, which calls n3, n4 and n5 in sequence. n2 goes on without an answer that comes too late."""
+"""n1 calls n2, which calls n3, n4 and n5 in sequence. n2 goes on without an answer that comes too late.
+
+A request is served if its page comes in time, and n2 had the time to make at least one call for it.
+"""
 from node import Body
 from parts import SETTINGS, Part, now_ms, number
 
+CHILDREN = ("n3", "n4", "n5")
 ANSWER_MS = 10  # of a deadline, for the way back
 
 
@@ -16,18 +20,18 @@ class Timeouts(Part):
 
         def end(page: Body) -> None:
             in_time = now_ms() - began < wait
-            self.measure("served", 100 if in_time else 0)
+            self.measure("served", 100 if in_time and page["calls"] > 0 else 0)
             self.measure("parts", page["parts"] if in_time else 0)
             self.measure("waited", min(now_ms() - began, wait))
 
         self.call("n2", {"type": "page", "deadline": began + wait}, end)
 
-    def on_page(self, request: Body, children: tuple[str, ...] = ("n3", "n4", "n5"), parts: int = 0) -> None:
+    def on_page(self, request: Body, children: tuple[str, ...] = CHILDREN, parts: int = 0) -> None:
         wait = number("child_ms")
         if SETTINGS["passes_deadline"] == "yes":
             wait = min(wait, request["deadline"] - ANSWER_MS - now_ms())
         if not children or wait <= 0:
-            self.reply(request, parts=parts)
+            self.reply(request, parts=parts, calls=len(CHILDREN) - len(children))
             return
         is_open = True
 
