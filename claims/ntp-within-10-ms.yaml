@@ -13,6 +13,7 @@ claim:
   context: >-
     The episode gives this accuracy as NTP's limit, and names no network. We take delays that are usual on the Internet.
     The program has NTP's offset and its filter, but does not correct the clock's frequency or use several servers.
+    The claim chrony-within-10-ms measures a real daemon.
   theory: >-
     A sample is wrong by half the difference between its two ways. The quickest of eight samples has a small difference,
     about a seventh of the mean delay. A difference that all samples share cannot be seen at all.

@@ -10,10 +10,10 @@ numbering: >-
 episodes:
   S1.E01:
     topic: Correlated failures
-    untested: "A correlation of 0.9, cells, canary releases."
+    untested: "A correlation of 0.9, blue-green releases, several regions or clouds."
     errata:
       - Three independent servers at 99.9 % give nine nines, not five. They are all down for 0.001 x 0.001 x 0.001 of the time.
-  S1.E02: {topic: Distance and edge computing, untested: "CDNs and edge placement."}
+  S1.E02: {topic: Distance and edge computing, untested: "Edge placement, several CDNs."}
   S1.E03: {topic: Clock synchronization, untested: "GPS and atomic clocks."}
   S1.E04: {topic: Quantum computing, untested: "Everything that needs quantum hardware."}
   S1.E05: {topic: Collapse under load}
@@ -21,7 +21,7 @@ episodes:
   S1.E07: {topic: Information theory, untested: "Compression, batching, error correction."}
   S1.E08: {topic: Load balancing as a game, untested: "Pricing."}
   S1.E09: {topic: FLP and CAP, untested: "Spanner and CockroachDB themselves."}
-  S1.E10: {topic: Raft and Paxos, untested: "Their differences in partitions, ease of implementation."}
+  S1.E10: {topic: Raft and Paxos, untested: "Ease of implementation."}
   S1.E11: {topic: Byzantine faults, untested: "PBFT, HotStuff, trusted hardware."}
   S1.E12:
     topic: Distributed locks
@@ -51,7 +51,7 @@ episodes:
         unless it is asked to. Linux gives up on unacknowledged data after about 15 minutes. See tcp(7).
         So the episode's warning holds: an idle connection can wait forever.
   S2.E21 to S2.E24: {topic: More resilience patterns, untested: "The outline has no text for these."}
-  S2.E25: {topic: Load balancing, untested: "Active health checks, anycast."}
+  S2.E25: {topic: Load balancing, untested: "Ramping up a recovered server, DNS balancing, anycast."}
   S2.E26:
     topic: Sharding
     untested: "Range shards."
@@ -67,7 +67,7 @@ episodes:
   S1b.E07: {topic: Percolation in service meshes, untested: "Hubs."}
   S1b.E08: {topic: Gray failures}
   S1b.E09: {topic: Cognitive load, untested: "People."}
-  S1b.E10: {topic: On-call work and alerts, untested: "People, burn-rate alerts."}
+  S1b.E10: {topic: On-call work and alerts, untested: "People."}
   S1b.E11: {topic: Conway's law, untested: "Organizations."}
   S1b.E12: {topic: The decay of documentation, untested: "Organizations."}
   S1b.E13: {topic: CAP as a range of choices}

@@ -14,6 +14,14 @@ needs_guest() {
   (cd build/kernels && apt-cache depends linux-image-cloud-amd64 | awk '/Depends/ {print $2}' | xargs apt-get download) >/dev/null 2>&1 || true
 }
 
+# needs_chronyd: unpacks only that program, because its package would replace the machine's time service.
+needs_chronyd() {
+  if command -v chronyd >/dev/null || ! ordeal_has_apt; then return 0; fi
+  mkdir -p build/chrony
+  (cd build/chrony && apt-get download chrony && dpkg-deb --fsys-tarfile chrony_*.deb |
+    ordeal_as_root tar -x -C /usr/local --strip-components=2 ./usr/sbin/chronyd) >/dev/null 2>&1 || true
+}
+
 # needs_of PART
 needs_of() {
   case $1 in
@@ -25,7 +33,8 @@ needs_of() {
       ;;
     long)
       needs "${ORDEAL_DOCKER_PACKAGES[@]}" "${ORDEAL_SHOP_PACKAGES[@]}" "${ORDEAL_SSH_PACKAGES[@]}" "${ORDEAL_SYSTEM_PACKAGES[@]}" \
-        golang-go musl-tools python3-lmdb mmdebstrap nginx-light strace
+        golang-go musl-tools python3-lmdb mmdebstrap nginx-light strace haproxy prometheus
+      needs_chronyd
       needs_guest
       ;;
     docker) needs "${ORDEAL_DOCKER_PACKAGES[@]}" "${ORDEAL_SHOP_PACKAGES[@]}" ;;

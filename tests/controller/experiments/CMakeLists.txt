@@ -12,3 +12,9 @@ add_dependencies(real_experiment_test ordeal ordeal-node ordeal-agent)
 
 ordeal_add_test(NAME claim_programs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/claim_programs_test.py)
 set_tests_properties(claim_programs_test PROPERTIES LABELS long TIMEOUT 3600 ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>")
+
+set(claim_systems_test python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/claim_systems_test.py)
+ordeal_add_test(NAME claim_systems_test COMMAND ${claim_systems_test} Quick)
+ordeal_add_test(NAME claim_systems_long_test COMMAND ${claim_systems_test} Long)
+set_tests_properties(claim_systems_test PROPERTIES LABELS unit)
+set_tests_properties(claim_systems_long_test PROPERTIES LABELS long TIMEOUT 3600 RUN_SERIAL TRUE ENVIRONMENT "ORDEAL=$<TARGET_FILE:ordeal>")
