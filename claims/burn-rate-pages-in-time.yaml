@@ -4,7 +4,7 @@ claim:
   episodes: [S1b.E10, S1b.E08]
   topic: Partitions and failures
   question: Does a burn-rate alert ignore a blip, and fire when clients keep failing?
-  depends_on: whether the server counts their failures as errors
+  depends_on: whether the server sees errors, or only its clients time out
   says: An alert on the burn rate of an error budget stays quiet in a short failure, and fires in a lasting one.
   form: when
   stance: not-in-episode
@@ -23,7 +23,8 @@ claim:
   piloted: true
 setup: >-
   Half of a service's requests need its database, which refuses connections for 200 ms, and later for 4 s. Clients wait
-  for 300 ms. Prometheus scrapes the service's counters every 250 ms.
+  for 300 ms, and the service waits for the database for 5 s. In the gray failure, the database's packets are 250 ms
+  late instead. Prometheus scrapes the service's counters every 250 ms.
 
   The objective is 99 %. The alert fires at a burn rate of 14.4 over both 5 s and 1 s, which stand for the usual hour and
   five minutes. The plain threshold is 1 % of errors over 1 s.

@@ -3,7 +3,7 @@ name: canary-limits-errors
 claim:
   episodes: [S1.E01]
   topic: Partitions and failures
-  question: Does a canary keep a bad release from nine requests in ten?
+  question: Does a canary limit a bad release to a tenth of the requests?
   depends_on: whether the balancer watches the answers
   says: If a bad release goes to one of four servers first, at most a tenth of the requests fail.
   form: when

@@ -3,7 +3,7 @@ name: cells-confine-poison
 claim:
   episodes: [S1.E01]
   topic: Partitions and failures
-  question: Do cells keep a request that breaks servers from taking down every tenant?
+  question: Do cells confine a poison request, which breaks any server, to one cell?
   depends_on: whether tenants of every cell send it
   says: If servers are divided into cells, a request that breaks servers leaves the tenants of other cells served.
   form: when
@@ -16,11 +16,11 @@ claim:
   expect: supported
   finding: >-
     When one of eight tenants sent requests that break a server, HAProxy with two cells served {served} of the others'
-    requests. With one pool, it served {pool}.
+    requests. Four of those seven are in the other cell. With one pool, it served {pool}.
   piloted: true
 setup: >-
-  HAProxy routes eight tenants to four servers, as two cells or as one pool. Each request of one tenant makes its
-  server fail for a second. Health checks take such a server out until it has recovered.
+  HAProxy routes eight tenants to four servers, as two cells or as one pool. One tenant sends only poison requests.
+  Each makes its server fail for a second. Health checks take such a server out until it has recovered.
 
   The published runs shared their machine with other tests.
 plan:

@@ -22,7 +22,7 @@ setup: >-
   link is slow, so that it has no earlier samples.
 
   Both run with the flag -x, and without the right to set a clock. They share one oscillator, so this measures only the error
-  that the network causes, and none from drift.
+  that the network causes, and none from drift. The follower starts with the right time, and the delay has no jitter.
 
   The published runs shared their machine with other tests.
 plan:

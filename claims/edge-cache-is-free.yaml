@@ -3,7 +3,7 @@ name: edge-cache-is-free
 claim:
   episodes: [S1.E02]
   topic: Caches and shards
-  question: Does an edge cache make reads fast and keep nine in ten fresh?
+  question: Does an edge cache make reads fast, with at most 10 % of them stale?
   depends_on: how often the pages change
   says: An edge cache hides the distance to the origin, and at most a tenth of its answers are stale.
   form: when

@@ -22,7 +22,7 @@ claim:
   piloted: true
 setup: >-
   The link between the leader and one follower is cut, and the other follower reaches both. Each store has its default
-  settings. Linearizable reads are counted from 2.5 s after the cut.
+  settings. Linearizable reads are counted from 2.5 s after the cut. Clients that retry were tried only with etcd.
 
   The published runs shared their machine with other tests.
 plan:

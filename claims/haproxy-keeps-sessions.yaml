@@ -3,7 +3,7 @@ name: haproxy-keeps-sessions
 claim:
   episodes: [S2.E25]
   topic: Load balancing
-  question: When a server behind HAProxy dies, do the sessions of the others stay where they are?
+  question: When a server behind HAProxy dies, do the sessions on the surviving servers stay where they are?
   depends_on: whether the hashing is consistent
   says: Consistent hashing keeps sessions on their servers when another server fails.
   form: when
@@ -19,7 +19,8 @@ claim:
   piloted: true
 setup: >-
   HAProxy hashes a header of 96 sessions to four servers, and checks their health every 200 ms. One server is killed.
-  Each answer names its server, which is compared with the session's first one.
+  Each answer names its server, which is compared with the session's first one. Every run has the same 96 sessions, so
+  the intervals leave out how the share varies with other names.
 
   The published runs shared their machine with other tests.
 plan:

@@ -23,6 +23,7 @@ claim:
 setup: >-
   HAProxy spreads 48 requests a second over four servers with one worker each. Three need 20 ms for a request, and one
   needs 160 ms. Under round robin that server's queue keeps growing, so a longer run gives a smaller ratio.
+  Four equal servers are not overloaded, and were tried only with two choices.
 
   The published runs shared their machine with other tests.
 plan:

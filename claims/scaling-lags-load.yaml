@@ -4,7 +4,7 @@ claim:
   episodes: [S1.E05, S1b.E18]
   topic: Load and queues
   question: Does an autoscaler need one start delay for each doubling?
-  depends_on: the use that it aims at
+  depends_on: its target utilization
   says: An autoscaler that aims at half use needs one start delay for each doubling.
   form: when
   stance: not-in-episode

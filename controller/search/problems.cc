@@ -76,6 +76,8 @@ bool may_be_one_bug(const Route& one, const Route& other) {
   if (one.known != other.known || !shows_alike(cause, other.cause)) return false;
   // Two bugs may end with the same words, so crashes at different points stay apart.
   if (cause.kind == Kind::kCrash && cause.aim && other.cause.aim) return false;
+  // A write that was made before the first fault may still be its victim, until a run without faults fails.
+  if (!other.shrunk.has_repeated && other.cause.events.empty()) return true;
   if (!std::ranges::includes(other.cause.effects, cause.effects)) return false;
   if (!other.shrunk.has_repeated) return true;  // Which of its faults it needs is only a guess.
   const auto needs_point = [](const Cause& each) { return each.aim && is_crash(each.aim->action); };

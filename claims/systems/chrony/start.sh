@@ -2,6 +2,7 @@
 # start.sh DATA ADDRESS DIRECTIVE: starts chronyd so that it cannot set a clock.
 # With -x it does not try. Without CAP_SYS_TIME the kernel would refuse, and --no-new-privs keeps it from gaining that.
 set -eu
+PATH=$PATH:/usr/local/sbin:/usr/sbin
 cap_sys_time=25
 permitted=$(sed -n 's/^CapPrm:[[:space:]]*//p' /proc/self/status)
 if [ $((0x$permitted >> cap_sys_time & 1)) -ne 0 ]; then

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Writes HAProxy's configuration, and starts it. system.yaml describes the arguments.
 set -eu
+PATH=$PATH:/usr/local/sbin:/usr/sbin
 file=$1 ip=$2 servers=$3 balance=$4 hash_type=$5 observe=$6 cells=$7 others_weight=$8
 watch="observe $observe error-limit 3 on-error mark-down"
 if [ "$observe" = no ]; then watch=; fi

@@ -238,6 +238,16 @@ TEST(SearchPlanner, AFailureWithoutTheFaultsOfAProblemIsACandidateOfItsOwn) {
                                               "Pausing a node may lead to a lost write."));
 }
 
+TEST(SearchPlanner, AWriteFromBeforeTheFirstFaultAccusesNoLoadBesideAProblem) {
+  Planner planner(imagined_scope(), {});
+  planner.add({imagine(job_of({kKill}), kAnyFault)});
+  explore(planner, 3, kAnyFault);
+  Record early = imagine(job_of({kKill}), kAnyFault);
+  early.symptoms.front().at = Duration();
+  planner.add({early});
+  EXPECT_THAT(sentences(planner), ElementsAre("Killing a node leads to a lost write."));
+}
+
 TEST(SearchPlanner, ACrashAfterTheSameFaultsRepeatsWhateverItsLastLineIs) {
   Planner planner(imagined_scope(), {});
   planner.add({imagine(job_of({kKill}), kAnyFault, crash("bad checksum"))});
