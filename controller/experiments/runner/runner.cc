@@ -1,7 +1,7 @@
 #include "controller/experiments/runner/runner.h"
 
-#include "checkers/final_reads.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/experiments/answer_samples.h"
 #include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/words.h"
 #include "controller/store/machine.h"
@@ -48,23 +48,6 @@ bool may_hide_violation(const report::VerdictRecord& verdict) {
          std::ranges::any_of(verdict.vacuous, [](const VacuousReason& reason) {
            return reason.code == VacuousReason::kFinalReadsUnanswered || reason.code == "keys-unread";
          });
-}
-
-/// The numbers in those answers of the load that are maps, each at the time of its request.
-std::vector<NodeSample> samples_in_answers(const HistoryTable& history) {
-  std::vector<NodeSample> samples;
-  for (const OperationRow& row : history.operations()) {
-    if (!row.completed() || is_marked_examiner(history, row.invoke)) continue;
-    const Op answer = history.op(row.complete);
-    if (answer.type != OpType::kOk || answer.value.as_map() == nullptr) continue;
-    const Duration time = history.op(row.invoke).time;
-    for (const auto& [name, value] : *answer.value.as_map()) {
-      if (const std::int64_t* whole = value.as_int())
-        samples.push_back({name, static_cast<double>(*whole), answer.node, time});
-      if (const double* number = value.as_double()) samples.push_back({name, *number, answer.node, time});
-    }
-  }
-  return samples;
 }
 
 RunRecord record_of(const Variant& plan, const campaign::RunResult& result,
