@@ -190,7 +190,7 @@ class Client(unittest.TestCase):
         self.serve()
         self.assertEqual(self.error("path=/trial"), "")
         self.assertIn("says that it is starting", self.error("path=/trial", "wait=1m", f="setup"))
-        self.assertEqual(self.error("path=/trial", "wait=0s", f="setup"), "")
+        self.assertEqual(self.error("path=/trial", "wait=1ns", f="setup"), "")
         request = {"id": 1, "node": "n1", "nodes": {"n1": "127.0.0.1"}, "timeout_ms": 30000}
         answers = program("client", (f"port={self.port}", f"url=http://127.0.0.1:{self.port}/trial"),
                           [{**request, "f": "get"}, {**request, "f": "get-url"}])
