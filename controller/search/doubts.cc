@@ -23,6 +23,13 @@ Job repetition_of(const Job& job, std::vector<Trial> trials) {
   return {0, true, job.base, std::move(trials)};
 }
 
+/// A run without a fault that took effect says nothing about its trials.
+bool had_effect(const Record& record) {
+  return std::ranges::any_of(record.played, [](const Played& played) {
+    return std::ranges::any_of(played.faults, &Injected::had_effect);
+  });
+}
+
 std::vector<Doubt> doubts_of(const Record& record) {
   std::vector<Doubt> doubts;
   if (record.was_cut_off && !record.job.trials.empty())
@@ -55,12 +62,11 @@ std::vector<Doubt> find_doubts(const std::deque<Record>& records) {
         const std::uint64_t key = doubt.job.key();
         open.try_emplace(key, std::move(doubt));
       }
-    } else if (own.empty() && record.is_decided()) {
+    } else if (own.empty() && record.is_decided() && had_effect(record)) {
       open.erase(repeated);
     } else {
       Doubt& doubt = repeated->second;
-      doubt.why = own.empty() ? record.says : own.front().why;
-      doubt.record = &record;
+      if (!own.empty()) doubt = {doubt.job, own.front().why, &record};
       doubt.is_due = ++repetitions[record.key] < kRepetitionsMax;
     }
   }

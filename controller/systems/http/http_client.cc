@@ -251,13 +251,15 @@ Value::Map Client::set_up(const Value& request) {
   }
   if (!settings_->url.empty()) all.push_back(destination_of_url(*settings_));
   std::set<long> statuses;
+  bool is_starting = false;
   for (const Destination& to : all) {
     long status = 0;
     std::string body;
     const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
     statuses.insert(status);
     const bool may_wait = os::monotonic_now() < *first_setup_ + settings_->wait;
-    if (!failure && may_wait && settings_->text.empty() && says_starting(body))
+    is_starting = is_starting || (!failure && settings_->text.empty() && says_starting(body));
+    if (is_starting && may_wait)
       return failed_with(
           fmt::format("{}: {}. If it always does, state its words with --set text", to.name, kStartingError));
     if (!failure) continue;
@@ -277,7 +279,9 @@ Value::Map Client::set_up(const Value& request) {
   if (std::ranges::none_of(statuses, [&](long status) { return shows_service(*settings_, status); }))
     return refuse_error_pages(seen);
   const char* next_step =
-      *statuses.begin() / 100 == 3
+      is_starting ? "The page still says that it is starting, so the run may test only that page. If the "
+                    "server needs longer, raise --set wait"
+      : *statuses.begin() / 100 == 3
           ? "Redirects are not followed. If this one leads to an installer or a login, "
             "the run tests little, so choose another page with --set path"
       : *statuses.begin() >= 400

@@ -134,6 +134,18 @@ TEST(SearchPlanner, PlaysAnUnclearTrialAgainAlone) {
   }
 }
 
+TEST(SearchPlanner, ARepetitionWhoseFaultsHadNoEffectClearsNoDoubt) {
+  Planner planner(imagined_scope(), {});
+  Record record = imagine(job_of({kPause}), kNoBug);
+  record.played[0].doubt = "no recovery was seen";
+  planner.add({record});
+  Record again = imagine(planner.next({}), kNoBug);
+  again.played[0].faults[0].had_effect = false;
+  planner.add({again});
+  ASSERT_THAT(planner.doubts(), SizeIs(1));
+  EXPECT_EQ(planner.doubts().front().text(), "pause: no recovery was seen");
+}
+
 TEST(SearchPlanner, AFailureWithoutTheFaultsOfAProblemIsACandidateOfItsOwn) {
   Planner planner(imagined_scope(), {});
   planner.add({imagine(job_of({kPowerOfAll}), kAnyFault)});

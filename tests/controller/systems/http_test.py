@@ -190,8 +190,10 @@ class Client(unittest.TestCase):
         self.serve()
         self.assertEqual(self.error("path=/trial"), "")
         self.assertIn("says that it is starting", self.error("path=/trial", "wait=1m", f="setup"))
-        self.assertEqual(self.error("path=/trial", "wait=1ns", f="setup"), "")
         request = {"id": 1, "node": "n1", "nodes": {"n1": "127.0.0.1"}, "timeout_ms": 30000}
+        options = f"port={self.port}", "path=/trial", "wait=1ns"
+        [set_up] = program("client", options, [{**request, "f": "setup"}])
+        self.assertIn("test only that page", set_up["note"])
         answers = program("client", (f"port={self.port}", f"url=http://127.0.0.1:{self.port}/trial"),
                           [{**request, "f": "get"}, {**request, "f": "get-url"}])
         self.assertEqual([each.get("error") for each in answers], [None, "the page says that it is starting"])
