@@ -4,6 +4,7 @@
 #include "common/time.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,15 @@ struct MessageKeys {
   friend bool operator==(const MessageKeys&, const MessageKeys&) = default;
 };
 
+/// Later calls to a database are neither listed nor chosen.
+inline constexpr std::size_t kCallsListedMax = 1000;
+
+/// One of the calls that other nodes make to a database.
+struct CallChoice {
+  std::string text = {};     ///< the statement without its values, as the agent lists it
+  std::uint32_t number = 0;  ///< among the calls with this text, from 1. 0: the calls are only listed
+};
+
 struct MessageFault {
   bool of_lookups = false;
   std::string shape;
@@ -35,6 +45,7 @@ struct MessageFault {
   std::uint32_t seed = 0;       ///< chooses the share
   Duration delay = {};
   std::uint32_t status = 0;
+  std::optional<CallChoice> call = {};  ///< the fault is at the database, and `to` names its callers
 
   [[nodiscard]] std::string_view kind() const { return of_lookups ? "dns" : "request"; }
 };

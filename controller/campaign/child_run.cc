@@ -101,6 +101,8 @@ pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const P
     be_child(options, channel);
   }
   current_run = child;
+  // It may have come after the caller last looked.
+  if (child > 0 && take_unheard_signal()) ::kill(child, SIGTERM);
   ::sigprocmask(SIG_SETMASK, &before, nullptr);
   return child;
 }

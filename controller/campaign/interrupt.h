@@ -10,6 +10,9 @@ void end_at_next_chance();
 /// For signal handlers.
 void set_interrupted();
 
+/// True once after a signal that end_at_next_chance has caught, which no run has heard of.
+[[nodiscard]] bool take_unheard_signal();
+
 /// May be asked from any thread. Only becomes true.
 [[nodiscard]] bool interrupted();
 

@@ -5,12 +5,14 @@
 #include "controller/campaign/shipped_files.h"
 #include "controller/env/application.h"
 #include "controller/plan/expectations.h"
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/round_choice.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/command_terms.h"
 #include "controller/sim/settings.h"
 #include "controller/store/store.h"
 #include "controller/systems/application/read_application.h"
@@ -121,6 +123,30 @@ void add_long_outages(const PlanOptions& options, const std::string& system_plan
   if (!plan_says(system_plan, "faults.random.overtime"))
     random.overtime =
         random.outage > Duration() && !options.time_limit && plan.time_limit == kApplicationTimeLimit;
+}
+
+/// The plays take the place of the load and of the faults.
+Status fit_to_races(const PlanOptions& options, const std::string& given, Plan& plan) {
+  constexpr Duration kRacesTimeLimit = seconds(240);
+  if (options.nemesis.value_or("none") != "none" || (!given.empty() && has_faults(plan)))
+    return invalid_argument("the workload races takes no faults. Remove them, or choose another workload");
+  choose_nemesis("none", plan);
+  plan.expect_operations = plan.expect_faults = 0;
+  if (!options.time_limit && !plan_says(given, "time_limit")) plan.time_limit = kRacesTimeLimit;
+  if (options.only.empty() && options.skip.empty()) return {};
+  plan.races = {options.only, options.skip};
+  // Only the run will see the calls, so the rest of a name is checked there.
+  std::vector<std::string> requests = options.only;
+  requests.insert(requests.end(), options.skip.begin(), options.skip.end());
+  for (std::string& name : requests) {
+    const std::size_t end = name.find_first_of(" *");
+    if (end == std::string::npos)
+      return invalid_argument(fmt::format(
+          "'{0}' matches no round. For all rounds of a request, write '{0} *'", terminal_text(name)));
+    name.resize(name[end] == '*' ? end + 1 : end);
+  }
+  return check_round_names("the request", requests,
+                           {plan.system.requests.begin(), plan.system.requests.end()});
 }
 
 /// A plan's name has stricter rules than a folder's.
@@ -298,8 +324,9 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     if (Status status = load_system_of(system, options, *made); !status.ok()) return status.error();
     adapt_expectations(options, written, plan);  // A rolling fault has a step for each of the system's nodes.
   }
-  if (Status status = choose_rounds(options.only, options.skip, plan); !status.ok()) return status.error();
-  return made;
+  const Status chosen = plays_races(plan) ? fit_to_races(options, made->given, plan)
+                                          : choose_rounds(options.only, options.skip, plan);
+  return chosen.ok() ? std::move(made) : chosen.error();
 }
 
 std::string usual_environment(const PlanOptions& options) {

@@ -9,8 +9,10 @@
 #include "controller/report/headline/subject.h"
 #include "controller/report/known_text.h"
 #include "controller/report/node_names.h"
+#include "controller/report/round_table.h"
 #include "controller/results/verdict_text.h"
 #include "controller/run/command_terms.h"
+#include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -157,9 +159,30 @@ std::string extent_words(const Finding& finding) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::string races_text(const report::VerdictRecord& verdict, const report::RunInfo& info) {
+  const auto races = std::ranges::find(verdict.findings, kRaces, &Finding::checker);
+  if (races == verdict.findings.end()) return "";
+  std::string out;
+  for (const Value& each : detail_list(races->details, "races")) {
+    report::RoundResult round;
+    round.name = detail_text(each, "round");
+    const std::string code = detail_text(each, "code");
+    const std::string command = report::replay_command(info, round);
+    out += fit_output(fmt::format("{}: {}\n", terminal_text(report::symptom_of(code)),
+                                  terminal_text(detail_text(each, "text"), 2000)));
+    // Not wrapped, because somebody copies it.
+    if (code != kDiffers && !command.empty())
+      out += fmt::format("  {}\n", terminal_text(command, command.size()));
+  }
+  return out.empty() ? "" : out + "\n";
+}
+
 }  // namespace
 
 std::string plan_line(const Plan& plan, std::uint64_t seed, std::string_view system) {
+  if (plays_races(plan))
+    return fit_output(
+        fmt::format("races of {}: {}\n", terminal_text(system), fmt::join(plan.system.requests, ", ")));
   std::string out =
       fmt::format("seed {}  plan {}  {} {}  {} {}, {} clients, {}  {:.0f}s\n", seed, terminal_text(plan.name),
                   plural(plan.nodes, "node"), terminal_text(system), terminal_text(plan.workload.name),
@@ -174,7 +197,8 @@ std::string plan_line(const Plan& plan, std::uint64_t seed, std::string_view sys
 std::string violation_text(const report::VerdictRecord& verdict, const HistoryTable& history,
                            const report::RunInfo& info) {
   const report::Headline& headline = verdict.headline;
-  if (headline.text.empty()) return "";
+  const std::string races = races_text(verdict, info);
+  if (headline.text.empty() || headline.checker == kRaces) return races.empty() ? "" : "\n" + races;
   std::string out = "\n" + fit_output(printable(headline.text), 0) + "\n";
   const auto is_recorded = [&](std::size_t position) { return position < history.size(); };
   const Witness* witness = report::subject_of(verdict).witness;
@@ -185,7 +209,7 @@ std::string violation_text(const report::VerdictRecord& verdict, const HistoryTa
     out += step_rows(*witness, /*numbered=*/history.empty());
   }
   const Finding* finding = report::subject_of(verdict).finding;
-  return out + (finding != nullptr ? reply_rows(*finding) : "") + "\n";
+  return out + (finding != nullptr ? reply_rows(*finding) : "") + "\n" + races;
 }
 
 std::string checks_text(const report::VerdictRecord& verdict) {

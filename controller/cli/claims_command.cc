@@ -162,7 +162,7 @@ int list_claims_command(const ClaimsOptions& claims, const ExperimentOptions& op
     return rewrites_lines(stdout) ? fit_output(printable(lines), indent) : printable(lines);
   };
   const experiments::Series& series = folder->series;
-  const char* const how_to_test = "To test one, run `ordeal claims run NAME --env sim`.";
+  const char* const how_to_test = "To test one, run `ordeal claims run NAME`.";
   if (!claims.episode.empty()) {
     const experiments::Episode* episode = folder->find_episode(claims.episode);
     const std::string text = episode != nullptr ? episode_lines(*episode, folder->claims, claims.setup)

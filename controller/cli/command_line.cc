@@ -18,8 +18,9 @@
 namespace ordeal::cli {
 namespace {
 
-constexpr std::array<std::string_view, 10> kVerdictCommands = {
-    "run", "search", "sim", "check", "experiment", "claims", "maelstrom", "merge", "tour", "compare"};
+constexpr std::array<std::string_view, 11> kVerdictCommands = {"run",   "races",      "search", "sim",
+                                                               "check", "experiment", "claims", "maelstrom",
+                                                               "merge", "tour",       "compare"};
 
 /// CLI11 would read 0042 as octal.
 std::string as_decimal(std::string text) {
@@ -49,7 +50,7 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
   CLI::Option* junit =
       add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
           ->check(is_named);
-  if (name != "run" && name != "check" && name != "search" && name != "merge") return;
+  if (name != "run" && name != "races" && name != "check" && name != "search" && name != "merge") return;
   add_value(command, "--summary", "FILE", results.summary,
             "Write the result to FILE as Markdown, for the page of a CI job.")
       ->check(is_named);

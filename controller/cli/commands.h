@@ -16,6 +16,7 @@ namespace ordeal::cli {
 
 void add_run_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_sim_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
+void add_races_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_shrink_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen);
 void add_replay_command(CLI::App& app, std::function<int()>& chosen);

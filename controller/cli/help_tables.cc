@@ -31,6 +31,9 @@ ExampleTable examples_of_testing() {
       {"search",
        {{"ordeal search --system mydb --for 8h --jobs 2", "Search the system in the folder mydb overnight."},
         {"ordeal search --plant R5 --for 15m", "Search the built-in nodes for a planted bug."}}},
+      {"races",
+       {{"ordeal races --system shop", "Play the races of each request in shop/system.yaml."},
+        {"ordeal races --system shop --only 'sign-up *'", "Play those of one request."}}},
       {"sim",
        {{"ordeal sim quick --seed 7", "Simulate an included plan once, and write its report."},
         {"ordeal sim --protocol crdt --seeds 1..10", "Try ten random plans on another protocol."},
@@ -104,11 +107,14 @@ ExampleTable examples_of_the_rest() {
 }  // namespace
 
 std::vector<HelpGroup> command_groups() {
-  return {
-      {"Test a system", {"run", "tour", "init", "doctor"}}, {"Search for bugs", {"search", "sim", "merge"}},
-      {"Report a bug", {"replay", "shrink", "export"}},     {"Check a history", {"check", "convert"}},
-      {"Test a claim", {"experiment", "claims"}},           {"Learn", {"learn", "maelstrom"}},
-      {"Look at results", {"compare", "serve", "player"}},  {"Other commands", {"list", "image"}}};
+  return {{"Test a system", {"run", "tour", "init", "doctor"}},
+          {"Search for bugs", {"search", "races", "sim", "merge"}},
+          {"Report a bug", {"replay", "shrink", "export"}},
+          {"Check a history", {"check", "convert"}},
+          {"Test a claim", {"experiment", "claims"}},
+          {"Learn", {"learn", "maelstrom"}},
+          {"Look at results", {"compare", "serve", "player"}},
+          {"Other commands", {"list", "image"}}};
 }
 
 std::vector<HelpGroup> flag_groups(std::string_view command) {

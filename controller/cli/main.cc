@@ -79,6 +79,7 @@ int run_program(int argc, char** argv) {
   add_tour_command(app, words, chosen);
   add_compare_command(app, chosen);
   add_search_command(app, words, chosen);
+  add_races_command(app, words, chosen);
   add_replay_command(app, chosen);
   add_shrink_command(app, words, chosen);
   add_export_command(app, chosen);

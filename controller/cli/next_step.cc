@@ -6,6 +6,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/report/known_text.h"
 #include "controller/report/round_table.h"
+#include "controller/run/command_terms.h"
 
 #include <algorithm>
 
@@ -15,10 +16,12 @@ namespace {
 std::string step_after_violation(const campaign::CampaignOptions& run, const campaign::RunResult& result) {
   const std::vector<report::RoundResult>& rounds = result.verdict.rounds;
   const std::vector<report::RoundResult> failed = report::first_failures(rounds);
-  const bool is_application = !run.plan.system.node_names.empty();
+  const bool is_application = !run.plan.system.node_names.empty() || plays_races(run.plan);
   const auto is_other = [&](const report::RoundResult& round) { return round.name != rounds.front().name; };
   const bool was_alone = std::ranges::none_of(rounds, is_other);
-  if (!failed.empty() && !was_alone && !run.plan.is_inspected) {
+  if (plays_races(run.plan) && run.plan.races.only.empty())
+    return next_line("open the report in a browser, which draws the calls of each finding");
+  if (!failed.empty() && !was_alone && !run.plan.is_inspected && !plays_races(run.plan)) {
     const bool has_copy = run.system->application() != nullptr;
     return next_line(has_copy ? "play a failed round alone. Add --inspect to look into the copy afterwards"
                               : "open the report in a browser, or play a failed round alone") +
@@ -40,7 +43,9 @@ std::string step_after_valid_run(const Plan& plan, const report::VerdictRecord& 
   if (std::ranges::count(record.unchecked, "half-done", &Unchecked::code) > 0)
     return "some writes were not acknowledged, and ended half done. If a write must be all or nothing, add "
            "`atomic: true` to `commands`, and run it again";
-  if (plan.random_faults && !plan.random_faults->only.empty()) return "play all rounds again, without --only";
+  if (!(plan.random_faults ? plan.random_faults->only : plan.races.only).empty())
+    return "play all rounds again, without --only";
+  if (plays_races(plan)) return "add further requests to `requests` (docs/guides/races.md)";
   if (system_kind(plan).can_be_simulated && plan.plants.empty())
     return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";
   if (plan.system.node_names.empty())

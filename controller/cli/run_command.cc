@@ -3,6 +3,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/shipped_files.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/cli/command_line.h"
 #include "controller/cli/commands.h"
@@ -22,6 +23,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/encode.h"
+#include "controller/run/command_terms.h"
 #include "controller/shards/parallel_commands.h"
 #include "controller/shards/run_shards.h"
 #include "controller/sim/settings.h"
@@ -435,6 +437,40 @@ void add_run_command(CLI::App& app, const std::vector<std::string>& argv, std::f
     take_plan_word(command, options->plan);
     chosen = [options] { return run_command(*options); };
   });
+}
+
+void add_races_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen) {
+  CLI::App& command = *app.add_subcommand("races",
+                                          "Find an application's races. Sends each request twice, holds the "
+                                          "first at each call to a database, and "
+                                          "compares the data with what the two leave in turn.");
+  const auto options = std::make_shared<RunCommandOptions>();
+  options->argv = argv;
+  PlanOptions& plan = options->plan;
+  plan.workload = kRaces;
+  add_value(command, "--system", "SYSTEM", plan.system,
+            "Test this system: a folder whose system.yaml has `write` or `requests` under `commands`.")
+      ->transform(found_by(campaign::find_system))
+      ->required();
+  add_value(command, "--set", "KEY=VALUE", plan.settings, "Set an option of the system. May be repeated.");
+  add_value(command, "--time-limit", "TIME", plan.time_limit,
+            "Begin no further round after this time. Default: 4m.");
+  add_value(command, "--only", "NAME", plan.only,
+            "Play only the rounds of this name, such as 'sign-up *'. May be repeated.")
+      ->allow_extra_args(false);
+  add_value(command, "--skip", "NAME", plan.skip,
+            "Leave out the rounds of this name, such as '* lose-reply *'. May be repeated.")
+      ->allow_extra_args(false);
+  add_value(
+      command, "--env", "ENV", options->environment,
+      "Run the system in local, docker or k8s. Default: local, or the one that can start its application.")
+      ->check(one_of({"local", "docker", "k8s"}));
+  add_text(command, "--store", "FOLDER", options->store, "Save runs in this folder. Default: store.");
+  add_verbose_flag(command);
+  add_kubernetes_options(command, options->places);
+  add_secret_option(command, options->places);
+  command.footer("See docs/guides/races.md.\n" + command.get_footer());
+  command.callback([options, &chosen] { chosen = [options] { return run_command(*options); }; });
 }
 
 }  // namespace ordeal::cli

@@ -15,6 +15,7 @@
 #include "controller/report/node_names.h"
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
+#include "controller/run/command_terms.h"
 #include "controller/store/store.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/wording.h"
@@ -103,7 +104,8 @@ void RunPrinter::started(const report::RunInfo& info, const std::filesystem::pat
         info.machine.fdatasync_per_second ? fmt::format("{:.0f}", *info.machine.fdatasync_per_second) : "?");
   fmt::print("store: {}\n", terminal_text(directory.string(), 4096));
   std::fflush(stdout);
-  if (!is_verbose()) rounds_.emplace(plan_, directory);
+  // Races have hundreds of rounds.
+  if (!is_verbose() && !plays_races(plan_)) rounds_.emplace(plan_, directory);
 }
 
 void RunPrinter::progress(const RunProgress& progress) {

@@ -119,6 +119,8 @@ struct SystemPlan {
   std::vector<KnownSymptom> known = {};
   /// It has an invariant, the command `check`. By system.yaml.
   bool has_check = false;
+  /// The names of the requests whose races can be played. By system.yaml.
+  std::vector<std::string> requests = {};
   /// The workload's own checkers, and the one that follows the load, judge another promise than the system's.
   [[nodiscard]] bool promises_other() const { return !level.empty() && level != "linearizable"; }
 
@@ -134,6 +136,14 @@ struct ControlPlan {
   bool holds_load = false;           ///< for a backlog, as rounds do
 
   friend bool operator==(const ControlPlan&, const ControlPlan&) = default;
+};
+
+/// Which trials of the workload `races` are played, by the names of their rounds.
+struct RacesPlan {
+  std::vector<std::string> only;
+  std::vector<std::string> skip;
+
+  friend bool operator==(const RacesPlan&, const RacesPlan&) = default;
 };
 
 struct Plan {
@@ -175,6 +185,7 @@ struct Plan {
   std::optional<ControlPlan> control = {};  ///< never set by a plan's text
   /// The load ends with the first round that fails, and the system stays up for its user. Set by --inspect.
   bool is_inspected = false;
+  RacesPlan races = {};
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

@@ -199,6 +199,12 @@ std::string lock_part(const LockPlan& lock) {
                      print_duration(lock.retry_delay));
 }
 
+std::string races_part(RacesPlan races) {
+  for (std::vector<std::string>* names : {&races.only, &races.skip})
+    std::ranges::transform(*names, names->begin(), quoted_yaml);
+  return fmt::format("races: {{only: {}, skip: {}}}\n", list(races.only), list(races.skip));
+}
+
 std::string node_part(const Plan& plan) {
   if (plan.node_flags.empty()) return "node: {}\n";
   std::string out = "node:\n";
@@ -238,6 +244,7 @@ std::string print_plan(const Plan& plan) {
   out += policy_part(plan.client.policy);
   if (uses_locks(plan)) out += lock_part(plan.lock);
   out += faults_part(plan);
+  if (plan.races != RacesPlan()) out += races_part(plan.races);
   out += node_part(plan);
   // A plan for real machines need not speak of the simulator.
   if (plan.sim != SimPlan())

@@ -349,6 +349,11 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
              }}});
 }
 
+void read_races(const YamlNode& node, const std::string& path, RacesPlan& races) {
+  read_map(node, path,
+           {list_field("only", races.only, read_text), list_field("skip", races.skip, read_text)});
+}
+
 Plan read_plan(const YamlNode& root) {
   if (root.is_null()) fail(root, "the plan is empty; write at least 'version: 1'");
   members_of(root, "the plan");  // The root has no path that a message could name.
@@ -369,6 +374,7 @@ Plan read_plan(const YamlNode& root) {
             part_field("client", plan.client, read_client),
             part_field("lock", plan.lock, read_lock),
             part_field("faults", plan, read_faults),
+            part_field("races", plan.races, read_races),
             // Rules about which flags there are come later, with the line of each.
             map_field("node", plan.node_flags, read_text),
             list_field("plants", plan.plants, read_text),

@@ -126,29 +126,6 @@ RoundNames names_of_random_faults(const Plan& plan, const Roles& roles, const De
   return all;
 }
 
-Status check_round_names(std::string_view flag, const std::vector<std::string>& given,
-                         const RoundNames& all) {
-  constexpr std::size_t kNamesShownMax = 12;
-  for (const std::string& name : given) {
-    for (const std::string_view wanted : faults_in_name(name)) {
-      if (fits_any(wanted, all)) continue;
-      std::vector<std::string_view> names(all.begin(), all.end());
-      // A word of a name, such as a component's, is no misspelling of the whole.
-      const std::string around = fmt::format("*{}*", wanted);
-      std::string advice = fits_any(around, all) ? fmt::format(". Did you mean '{}'?", terminal_text(around))
-                                                 : did_you_mean(wanted, names);
-      std::ranges::stable_sort(names, {}, &std::string_view::size);
-      names.resize(std::min(names.size(), kNamesShownMax));
-      if (advice.empty())
-        advice = all.empty() ? ". The plan has no rounds"
-                             : fmt::format(". The plan has {}{}", fmt::join(names, ", "),
-                                           names.size() < all.size() ? " and more" : "");
-      return invalid_argument(fmt::format("{} '{}' matches no round{}", flag, terminal_text(wanted), advice));
-    }
-  }
-  return {};
-}
-
 void choose_events(const std::vector<std::string>& only, const std::vector<std::string>& skip, Plan& plan) {
   std::map<std::uint32_t, RoundNames> written;
   for (const FaultEvent& event : plan.fault_events) written[event.round].merge(names_of_event(event, plan));
@@ -224,6 +201,29 @@ std::vector<std::string> chosen_outages(const Plan& plan, const Roles& roles,
       all_outages(random, roles, dependencies), std::back_inserter(chosen),
       [&](const std::string& component) { return is_chosen(random, name_of_outage(component)); });
   return chosen;
+}
+
+Status check_round_names(std::string_view flag, const std::vector<std::string>& given,
+                         const RoundNames& all) {
+  constexpr std::size_t kNamesShownMax = 12;
+  for (const std::string& name : given) {
+    for (const std::string_view wanted : faults_in_name(name)) {
+      if (fits_any(wanted, all)) continue;
+      std::vector<std::string_view> names(all.begin(), all.end());
+      // A word of a name, such as a component's, is no misspelling of the whole.
+      const std::string around = fmt::format("*{}*", wanted);
+      std::string advice = fits_any(around, all) ? fmt::format(". Did you mean '{}'?", terminal_text(around))
+                                                 : did_you_mean(wanted, names);
+      std::ranges::stable_sort(names, {}, &std::string_view::size);
+      names.resize(std::min(names.size(), kNamesShownMax));
+      if (advice.empty())
+        advice = all.empty() ? ". The plan has no rounds"
+                             : fmt::format(". The plan has {}{}", fmt::join(names, ", "),
+                                           names.size() < all.size() ? " and more" : "");
+      return invalid_argument(fmt::format("{} '{}' matches no round{}", flag, terminal_text(wanted), advice));
+    }
+  }
+  return {};
 }
 
 Status check_only(const Plan& plan, const Roles& roles, const Dependencies& dependencies) {

@@ -42,6 +42,10 @@ struct NodeNames {
 /// The error for the first name of `only` that none of the plan's rounds has, given these connections.
 [[nodiscard]] Status check_only(const Plan& plan, const Roles& roles, const Dependencies& dependencies);
 
+/// The error for the first of the `given` names that matches none of `all`.
+[[nodiscard]] Status check_round_names(std::string_view flag, const std::vector<std::string>& given,
+                                       const std::set<std::string>& all);
+
 /// Applies --only and --skip, which replace the plan's own choice. Events that are not chosen are removed.
 /// kInvalidArgument: a name matches no round, or no round is left. Requires: the plan has its system.
 [[nodiscard]] Status choose_rounds(const std::vector<std::string>& only, const std::vector<std::string>& skip,

@@ -47,6 +47,7 @@ SectionContent faults_of_report(const ReportFacts& facts) {
 
 /// The sections below the verdict. See make_sections for the two exceptions to this order.
 constexpr std::array kReportSections = {
+    SectionRow{"races", "Races", races_section},
     SectionRow{"commands", "Commands", commands_section},
     SectionRow{"locks", "Locks", lock_section},
     SectionRow{"violation", "Violation", violation_section},

@@ -91,7 +91,7 @@ std::vector<RoundResult> first_failures(const std::vector<RoundResult>& rounds) 
 
 std::string replay_command(const RunInfo& info, const RoundResult& round) {
   const auto is_run = [](const std::vector<std::string>& words) {
-    return words.size() > 1 && words[1] == "run";
+    return words.size() > 1 && (words[1] == "run" || words[1] == "races");
   };
   const std::vector<std::string>& typed = is_run(info.command) ? info.command : info.repeat;
   if (round.name.empty() || !is_run(typed)) return "";

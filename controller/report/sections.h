@@ -28,6 +28,7 @@ struct ReportFacts {
 [[nodiscard]] SectionContent rounds_so_far_section(const ReportFacts& facts);
 /// The rows of wrong writes beside those of a right one, or the output of `test`. Empty without either.
 [[nodiscard]] SectionContent commands_section(const ReportFacts& facts);
+[[nodiscard]] SectionContent races_section(const ReportFacts& facts);
 /// The counts, the seed, and how to repeat the run.
 [[nodiscard]] SectionContent summary_section(const ReportFacts& facts);
 /// Draws the witness that the headline describes, and folds the others.

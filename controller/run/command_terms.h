@@ -14,6 +14,7 @@ inline constexpr const char* kWriteCommand = "write";
 inline constexpr const char* kTestCommand = "test";
 inline constexpr const char* kFootprintsChecker = "footprints";
 inline constexpr const char* kTestChecker = "test-command";
+inline constexpr const char* kRaces = "races";  ///< both
 inline constexpr const char* kCheckCommand = "check";
 
 // Further requests. A write without a value gets a mark that nobody counts.
@@ -22,6 +23,12 @@ inline constexpr const char* kSetUpAgain = "setup-again";
 inline constexpr const char* kTryRead = "try-read";
 inline constexpr const char* kCountMarks = "count-marks";
 inline constexpr const char* kReach = "reach";
+// Of races. The key is the name of a request.
+/// Runs its `before`, and remembers what the stores hold then.
+inline constexpr const char* kBeginPlay = "begin-play";
+inline constexpr const char* kSendRequest = "request";
+/// Tells what has changed since kBeginPlay.
+inline constexpr const char* kReadChange = "read-change";
 
 // The nemesis's lines. docs/formats/history.md has their members.
 inline constexpr std::string_view kMarkCount = "mark-count";
@@ -33,6 +40,7 @@ inline constexpr std::string_view kCommandRun = "command-run";
 inline constexpr std::string_view kErrorReplies = "error-replies";
 inline constexpr std::string_view kCheckRun = "check-run";
 inline constexpr std::string_view kDifferences = "differences";
+inline constexpr std::string_view kRacePlay = "race-play";
 inline constexpr std::string_view kControlEnded = "control-ended";
 inline constexpr std::string_view kControlResult = "control";
 
@@ -72,8 +80,18 @@ inline constexpr std::int64_t kMarksMax = 9'999'999;
 [[nodiscard]] inline bool counts_marks(const Plan& plan) {
   return has_own_workload(plan) && plan.system.level == kFootprintsChecker;
 }
-[[nodiscard]] inline bool uses_commands(const Plan& plan) {
-  return counts_marks(plan) || (has_own_workload(plan) && plan.system.level == kTestChecker);
+[[nodiscard]] inline bool plays_races(const Plan& plan) {
+  return has_own_workload(plan) && plan.system.level == kRaces;
 }
+[[nodiscard]] inline bool uses_commands(const Plan& plan) {
+  return counts_marks(plan) || plays_races(plan) ||
+         (has_own_workload(plan) && plan.system.level == kTestChecker);
+}
+
+/// The name under `commands` of what sends this request. That of its step before has kBeforeSuffix behind it.
+[[nodiscard]] inline std::string request_command(const std::string& request) {
+  return request == kWriteCommand ? request : "requests." + request;
+}
+inline constexpr const char* kBeforeSuffix = ".before";
 
 }  // namespace ordeal

@@ -1,7 +1,8 @@
 #pragma once
-// The examiner's part for a system with `commands`. It repeats `setup` after each heal. Its two kinds then
-// wait for the marks of the writes (mark_counts.cc), or for a test that passes (test_runs.cc). Their requests
-// have clients of their own, because an answer does not show that a node serves.
+// The examiner's part for a system with `commands`. It repeats `setup` after each heal. Its kinds then
+// wait for the marks of the writes (mark_counts.cc) or for a test that passes (test_runs.cc), or play races
+// (race_rounds.h). Their requests have clients of their own, because an answer does not show that a node
+// serves.
 
 #include "controller/run/examiner_part.h"
 #include "controller/run/recorder.h"
@@ -24,8 +25,8 @@ class CommandWatch : protected ExaminerPart {
 
   /// A client's event has entered the history.
   virtual void recorded(const Op& /*event*/) {}
-  [[nodiscard]] bool owns(ClientPool::Slot slot) const { return own_.owns(slot); }
-  void ended(ClientPool::Ended ended) { own_.ended(std::move(ended)); }
+  [[nodiscard]] virtual bool owns(ClientPool::Slot slot) const { return own_.owns(slot); }
+  virtual void ended(ClientPool::Ended ended) { own_.ended(std::move(ended)); }
 
   /// True: the baseline is over.
   [[nodiscard]] bool run_starting(Now now, RunOutput& output);
@@ -42,7 +43,7 @@ class CommandWatch : protected ExaminerPart {
   /// While this is set, no further request begins.
   void set_resting(bool rests) { rests_ = rests; }
   [[nodiscard]] bool is_idle() const { return own_.is_idle(); }
-  void stop(RunOutput& output) { own_.abandon(output); }
+  virtual void stop(RunOutput& output) { own_.abandon(output); }
 
  protected:
   [[nodiscard]] virtual bool run_baseline(Now now, RunOutput& output) = 0;

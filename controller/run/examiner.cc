@@ -29,7 +29,7 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       workload_(workload),
       tally_(tally),
       faults_(faults),
-      clients_(pool, std::move(record)),
+      clients_(pool, record),
       nodes_(plan),
       part_(plan, workload, clients_, nodes_, tally),
       visits_(part_, rng.split("visits")),
@@ -44,10 +44,16 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       backlog_(plan, recorder),
       round_reads_(part_, rng.split("round-reads")),
       invariant_(part_, pool, recorder) {
-  if (uses_commands(plan))
+  if (plays_races(plan)) {
+    auto races = std::make_unique<RaceRounds>(
+        part_, RaceRounds::Parts{pool, recorder, faults, health_, invariant_, std::move(record)});
+    races_ = races.get();
+    commands_ = std::move(races);
+  } else if (uses_commands(plan)) {
     commands_ = counts_marks(plan)
                     ? make_mark_counts(part_, pool, recorder, faults, health_.learned().connections)
                     : make_test_runs(part_, pool, recorder);
+  }
 }
 
 void Examiner::enter(Stage next) {
@@ -189,6 +195,7 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (!in_charge_ || stage_ == Stage::kDone) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
   if (commands_ && stage_ <= Stage::kRecovery) commands_->watch(now, no_fault, output);
+  if (races_ != nullptr && stage_ == Stage::kLoad) return;  // Any other request would disturb a play.
   if (plan_.system.has_check && stage_ <= Stage::kRecovery) watch_invariant(now, no_fault, output);
   if (stage_ == Stage::kLoad ? !no_fault : faults_.is_restarting()) {
     baseline_.conclude(now.monotonic, output);
@@ -333,6 +340,7 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
 }
 
 void Examiner::load_ended(MonotonicTime now, RunOutput& output) {
+  if (races_ != nullptr) races_->load_ended();
   health_.stop(now, output);
   share_.stop();
   if (in_charge_ && stage_ == Stage::kLoad) visits_.stop();

@@ -10,6 +10,7 @@
 #include "controller/run/health_watch.h"
 #include "controller/run/invariant_watch.h"
 #include "controller/run/quiescence.h"
+#include "controller/run/race_rounds.h"
 #include "controller/run/read_back.h"
 #include "controller/run/recovery.h"
 #include "controller/run/round_reads.h"
@@ -34,6 +35,8 @@ class Examiner {
   /// To be told of the nodes' roles, restarts and excuses.
   [[nodiscard]] EntryNodes& nodes() { return nodes_; }
   [[nodiscard]] HealthWatch& health() { return health_; }
+  /// Null unless they take the place of the load.
+  [[nodiscard]] RaceRounds* races() { return races_; }
   [[nodiscard]] Baseline& baseline() { return baseline_; }
   [[nodiscard]] RoundReads& round_reads() { return round_reads_; }
 
@@ -150,6 +153,7 @@ class Examiner {
   RoundReads round_reads_;
   InvariantWatch invariant_;
   std::unique_ptr<CommandWatch> commands_;  ///< null: the system has no `commands`
+  RaceRounds* races_ = nullptr;             ///< `commands_`, if it is of this kind
 
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;

@@ -77,6 +77,9 @@ class FaultRunner {
   void happened(const NodeEvent& event, MonotonicTime now, RunOutput& output);
   void result(const EnvironmentResult& result, MonotonicTime now, RunOutput& output);
 
+  /// Numbers a request and sends it. `result` ignores the answer to one that is not its own.
+  [[nodiscard]] EnvironmentRequestId ask(decltype(EnvironmentRequest::verb) verb, RunOutput& output);
+
   void place(Placement placement) { placement_ = std::move(placement); }
   /// A planned change is under way. Only the platform can end it.
   [[nodiscard]] bool is_changing() const;
@@ -198,7 +201,6 @@ class FaultRunner {
               RunOutput& output);
   void record_result(const std::string& f, const Value::Map& value, const EnvironmentResult& result,
                      MonotonicTime now, RunOutput& output);
-  [[nodiscard]] EnvironmentRequestId ask(decltype(EnvironmentRequest::verb) verb, RunOutput& output);
   /// `coming_up`: those whose fault is being taken away just now count as up.
   /// `killed_too` false: so do those that are only killed.
   [[nodiscard]] std::vector<NodeId> down(bool coming_up, bool killed_too = true) const;

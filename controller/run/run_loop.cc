@@ -244,6 +244,10 @@ Duration RunLoop::State::load_left() const {
 }
 
 bool RunLoop::State::run_load() {
+  if (const RaceRounds* races = examiner.races()) {
+    if (!races->is_over() && !stops_at_crash() && !has_lost_node) return false;
+    return begin_healing(), true;
+  }
   stopped_at_violation = plan.stop_at_violation && violation;
   // A planned change that went on without the load would look harmless.
   const bool is_over = now.monotonic >= load_limit() && !faults.is_changing() &&
@@ -399,7 +403,7 @@ MonotonicTime RunLoop::State::next_wake() const {
   if (phase == RunPhase::kConverging) consider(agreement.next_due(now.monotonic));
   if (!resting.empty()) consider(resting.front().first);
   if (phase == RunPhase::kLoad && now.monotonic < load_limit()) consider(load_limit());
-  if (phase == RunPhase::kLoad && !load_held) {
+  if (phase == RunPhase::kLoad && !load_held && !plays_races(plan)) {
     if (const auto* schedule = workload->schedule()) {
       if (next_scheduled < schedule->size()) consider(load_start + (*schedule)[next_scheduled].at);
     } else if (!starved) {

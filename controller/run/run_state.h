@@ -36,6 +36,7 @@ struct RunLoop::State {
   void on(const CallReply& reply) { finish(clients.reply(reply, now, *output)); }
   void on(const CallClosed& closed) { finish(clients.closed(closed, now, *output)); }
   void on(const EnvironmentResult& result) {
+    if (examiner.races() != nullptr) examiner.races()->result(result);
     faults.result(clients.faults().settle(result), now.monotonic, *output);
   }
   void on(const NodeObservation& observation);

@@ -191,6 +191,7 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
     all = time_wrong_writes(facts.history);
     std::ranges::copy(time_differences(facts, /*are_stated=*/true), std::back_inserter(all));
   }
+  if (finding.checker == kRaces) all = time_races(facts.history, /*are_violations=*/true);
   if (finding.checker == kCheckCommand) all = time_broken_invariant(facts.history);
   if (finding.checker == kAssertionsChecker) time_breaches(finding, all);
   const auto is_counted = [&](const std::string& code) {

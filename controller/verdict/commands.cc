@@ -179,6 +179,7 @@ std::string suspects_text(const RoundFacts& facts, Duration from, Duration to) {
 }
 
 void judge_commands(const RoundFacts& facts, Decision& decision) {
+  if (plays_races(facts.plan)) return judge_races(facts, decision);
   if (!uses_commands(facts.plan)) return;
   judge_setup_and_read(facts, decision);
   const bool writes = counts_marks(facts.plan);

@@ -91,7 +91,8 @@ Plan with_control(Plan plan, ControlPlan control) {
 
 std::optional<Plan> plan_control(const RoundFacts& facts, const Decision& decision) {
   const report::PhaseSpan* load = load_phase(facts.info);
-  if (!uses_commands(facts.plan) || facts.plan.control || load == nullptr) return std::nullopt;
+  if (!uses_commands(facts.plan) || plays_races(facts.plan) || facts.plan.control || load == nullptr)
+    return std::nullopt;
   const Footprints footprints = follow_footprints(facts.history);
   if (doubt_exit_code(facts, footprints)) return std::nullopt;
   std::vector<Duration> times;

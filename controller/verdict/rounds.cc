@@ -95,6 +95,18 @@ class RoundTable {
     return std::move(rounds_);
   }
 
+  std::vector<RoundResult> judge_races(const Decision& decision) && {
+    rounds_ = race_rounds(history_);
+    for (const RoundResult& round : rounds_) harmful_until_.push_back(round.healed);
+    count_exits();
+    for (const Finding& finding : decision.findings) {
+      if (finding.verdict != Verdict::kInvalid) continue;
+      for (const TimedAnomaly& anomaly : time_anomalies(facts_, finding)) assign(anomaly);
+    }
+    for (const TimedAnomaly& each : time_races(history_, /*are_violations=*/false)) assign(each);
+    return std::move(rounds_);
+  }
+
  private:
   static void lower(RoundResult& round, RoundOutcome outcome, std::string why) {
     if (outcome <= round.outcome) return;
@@ -328,11 +340,14 @@ std::vector<RoundResult> measure_rounds_so_far(const RoundFacts& facts) {
   Decision so_far;
   if (counts_marks(facts.plan) && !time_wrong_writes(facts.history).empty())
     so_far.findings.push_back({kFootprintsChecker, Verdict::kInvalid, "", {}, {}});
-  return RoundTable(facts).judge(so_far);
+  if (plays_races(facts.plan) && !time_races(facts.history, /*are_violations=*/true).empty())
+    so_far.findings.push_back({kRaces, Verdict::kInvalid, "", {}, {}});
+  return judge_rounds(facts, so_far);
 }
 
 std::vector<RoundResult> judge_rounds(const RoundFacts& facts, const Decision& decision) {
-  return RoundTable(facts).judge(decision);
+  return plays_races(facts.plan) ? RoundTable(facts).judge_races(decision)
+                                 : RoundTable(facts).judge(decision);
 }
 
 }  // namespace ordeal::verdict

@@ -102,6 +102,14 @@ void explain_undecided_commands(Decision& decision);
 /// One for each write that breaks a stated value or count of zero, or else for each that only differs.
 [[nodiscard]] std::vector<TimedAnomaly> time_differences(const RoundFacts& facts, bool are_stated);
 
+// races.cc
+/// Adds the finding about the plays of the workload `races`.
+void judge_races(const RoundFacts& facts, Decision& decision);
+/// Without their anomalies.
+[[nodiscard]] std::vector<report::RoundResult> race_rounds(const HistoryTable& history);
+/// For each round, one for each finding. `are_violations` false: those that are only shown.
+[[nodiscard]] std::vector<TimedAnomaly> time_races(const HistoryTable& history, bool are_violations);
+
 // invariant.cc
 /// Adds the finding about the command `check`, if the run has used it.
 void judge_invariant(const RoundFacts& facts, Decision& decision);

@@ -77,6 +77,7 @@ void add_spared_parts(const report::RunInfo& info, const std::vector<FaultRecord
 std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& history,
                                          const report::RunInfo& info) {
   std::vector<Unchecked> unchecked;
+  if (plays_races(plan)) return unchecked;
   std::vector<report::FaultRecord> faults = report::faults_of(history);
   if (has_choice(plan)) {
     unchecked.push_back({"rounds-unplayed", "the rounds that --only or --skip has left out"});

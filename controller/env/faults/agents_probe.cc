@@ -321,10 +321,8 @@ Async<Agents::Probed> Agents::probe_states(FaultId fault, Duration limit) {
       Value::Map counters;
       for (const auto& [name, count] : state->second.counters) counters.emplace(name, count);
       if (!state->second.kept_file.empty()) counters.emplace("kept_file", state->second.kept_file);
-      if (const std::vector<std::string>& files = state->second.damaged; !files.empty())
-        counters.emplace("damaged", Value::List(files.begin(), files.end()));
-      if (const std::vector<std::string>& lines = state->second.survived; !lines.empty())
-        counters.emplace("survived", Value::List(lines.begin(), lines.end()));
+      for (const auto& [name, items] : state->second.lists)
+        counters.emplace(name, Value::List(items.begin(), items.end()));
       measured.emplace(node_name(nodes[i]), std::move(counters));
     }
     probed.measured = std::move(measured);

@@ -31,7 +31,8 @@ Async<Result<std::map<NodeId, std::string>>> Agents::prepare_remote(FaultId id, 
   const Remote remote = parse_remote(fault.to).value();  // The plan was checked.
   std::vector<NodeId> present = fault.nodes;
   std::erase_if(present, [this](NodeId node) { return presence_.at(node).absent; });
-  const bool to_peers = fault.messages && remote.name == kToPeers && !roles_.contains(remote.name);
+  const bool to_peers =
+      fault.messages && remote.name == kToPeers && (fault.messages->call || !roles_.contains(remote.name));
   Result<Addresses> found = Addresses();
   if (!to_peers) found = co_await find_remote(remote, std::move(present));
   for (const Endpoint& each : endpoints_) {
@@ -47,7 +48,8 @@ Async<Result<std::map<NodeId, std::string>>> Agents::prepare_remote(FaultId id, 
   }
   if (remote.kind != Remote::Kind::kAddress && !roles_.contains(remote.name) && !to_peers && events_.note)
     events_.note(fmt::format("addresses of {}: {}", fault.to, fmt::join(*found, ", ")));
-  co_return remote_bodies(fault, *found, remote.kind == Remote::Kind::kClients, kLease);
+  const bool is_called = remote.kind == Remote::Kind::kClients || (fault.messages && fault.messages->call);
+  co_return remote_bodies(fault, *found, is_called, kLease);
 }
 
 Async<Result<Agents::Addresses>> Agents::find_remote(Remote remote, std::vector<NodeId> nodes) {

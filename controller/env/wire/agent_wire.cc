@@ -97,6 +97,10 @@ json::object messages_body(const MessageFault& fault) {
   if (!keys.names.empty()) body["names"] = json::array(keys.names.begin(), keys.names.end());
   if (keys.silent) body["silent"] = true;
   if (keys.reply) body["reply"] = true;
+  if (fault.call) {
+    body["call"] = fault.call->text;
+    body["call_number"] = fault.call->number;
+  }
   return body;
 }
 
@@ -309,10 +313,10 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
       if (member.value().is_int64() && !is_general(member.key()))
         state.counters[std::string(member.key())] = member.value().get_int64();
     }
-    for (const json::value& file : os::list_at(fault, "/damaged"))
-      state.damaged.push_back(os::text_at(file, ""));
-    for (const json::value& line : os::list_at(fault, "/survived"))
-      state.survived.push_back(os::text_at(line, ""));
+    for (const std::string name : {"damaged", "survived", "calls", "reads"}) {
+      for (const json::value& item : os::list_at(fault, "/" + name))
+        state.lists[name].push_back(os::text_at(item, ""));
+    }
     const json::value& lateness = os::part_at(fault, "/lateness_us");
     if (!lateness.is_object()) continue;
     for (const char* quantile : {"p50", "p99", "max"})

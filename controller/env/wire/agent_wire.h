@@ -56,9 +56,10 @@ struct FaultState {
   std::string state;                             ///< in-force, absent, failed
   std::string reason;                            ///< of failed
   std::map<std::string, std::int64_t> counters;  ///< what was asked, and what its mechanism counted
-  std::string kept_file = {};              ///< of an emulated power loss: where most unsynced data survived
-  std::vector<std::string> damaged = {};   ///< files, from the node's data folder on
-  std::vector<std::string> survived = {};  ///< of a power loss: a line for each file
+  std::string kept_file = {};  ///< of an emulated power loss: where most unsynced data survived
+  /// Those that are not empty. `damaged`: files, from the node's data folder on. `survived`: of a power loss,
+  /// a line for each file. `calls` and `reads`: statements that a database got.
+  std::map<std::string, std::vector<std::string>> lists = {};
 };
 /// Of GET /faults and POST /lease: all faults of the agent by name.
 [[nodiscard]] Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& answer,

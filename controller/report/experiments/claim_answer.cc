@@ -59,7 +59,9 @@ std::string answer_details(const MeasuredClaim& claim, const Results& results) {
   const Judgement& other = *rival_judgement(claim);
   const bool is_elsewhere = other.environment != results.leading()->environment;
   return fmt::format("{} {}{}", text, finding_of(claim.rival.front().experiment, other),
-                     is_elsewhere && other.environment == kSimulator ? " That was simulated." : "");
+                     is_elsewhere && other.environment == kSimulator
+                         ? " Only this second result is from the simulator."
+                         : "");
 }
 
 std::string ran_on_words(const Experiment& experiment, const Results& results) {

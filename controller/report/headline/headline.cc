@@ -246,7 +246,7 @@ class Writer {
     } else if (const auto time = integer_member(finding.details, "time_ns")) {
       place(nanoseconds(*time));
     }
-    std::string tale = known.tale.empty() ? sentence : std::string(known.tale);
+    std::string tale = known.tale.empty() || finding.checker == "races" ? sentence : std::string(known.tale);
     if (known.with_detail) tale += " (" + sentence + ")";
     if (finding.checker == "availability" && witness != nullptr &&
         (witness->anomaly == "kind-not-recovered" || witness->anomaly == "node-not-recovered"))
@@ -258,7 +258,7 @@ class Writer {
     }
     // Their sentences name the fault.
     if (finding.checker == "background-work" || finding.checker == "command-recovery" ||
-        finding.checker == "test-command" || finding.checker == "check")
+        finding.checker == "test-command" || finding.checker == "check" || finding.checker == "races")
       return compose_sentence("", tale);
     // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},

@@ -11,6 +11,7 @@
 #include "controller/run/same_error.h"
 #include "controller/systems/commands/command_shell.h"
 #include "controller/systems/commands/databases.h"
+#include "controller/systems/commands/race_commands.h"
 #include "controller/systems/credentials.h"
 #include "controller/systems/http/http_client.h"
 #include "controller/systems/http/http_command.h"
@@ -109,7 +110,11 @@ class CommandClient {
     const CommandShell shell(settings_, request, environment_);
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
-    if (f == kWriteCommand) return write(shell, detail_text(request, "value"), deadline);
+    if (f == kWriteCommand) return write(shell, f, detail_text(request, "value"), deadline);
+    if (f == kSendRequest)
+      return write(shell, request_command(detail_text(request, "key")),
+                   detail_text(request.member("value"), "mark"), deadline);
+    if (f == kBeginPlay || f == kReadChange) return ok_with(races_.answer(shell, request, deadline));
     if (f == kTryRead) {
       const Result<CommandResult> tried = read_absent(shell, request.member("value"), deadline);
       return outcome_of(tried.ok() ? "" : tried.error().message);
@@ -146,8 +151,9 @@ class CommandClient {
     return says_so && starting_is_unusual_;
   }
 
-  [[nodiscard]] Value::Map write(const CommandShell& shell, const std::string& mark, MonotonicTime deadline) {
-    const CommandResult result = shell.run(kWriteCommand, mark, deadline);
+  [[nodiscard]] Value::Map write(const CommandShell& shell, const std::string& name, const std::string& mark,
+                                 MonotonicTime deadline) {
+    const CommandResult result = shell.run(name, mark, deadline);
     Value::Map answer = outcome_of(result);
     if (met_starting_page(shell, result)) {
       answer["type"] = "info";
@@ -172,6 +178,8 @@ class CommandClient {
 
   /// As the HTTP check does if the system has a `path`, and otherwise by a connection alone.
   [[nodiscard]] std::string reach(const Value& request, MonotonicTime deadline) {
+    // Only races allow that. Their own requests show whether the node serves.
+    if (!settings_.options.contains("port")) return {};
     if (!settings_.options.contains("path"))
       return connect_to(CommandShell(settings_, request, environment_).address(),
                         settings_.options.at("port"), deadline - os::monotonic_now());
@@ -213,6 +221,12 @@ class CommandClient {
     return Error{ErrorCode::kUnavailable, text};
   }
 
+  /// The system is up once any request works, or any step before. The run tells of those that do not.
+  [[nodiscard]] Status try_request(const CommandShell& shell, MonotonicTime end) {
+    const std::string name = request_command(settings_.requests.at(setups_ % settings_.requests.size()));
+    return try_command(shell, shell.has(name + kBeforeSuffix) ? name + kBeforeSuffix : name, end);
+  }
+
   [[nodiscard]] Status try_all(const Value& request, MonotonicTime end) {
     const CommandShell shell(settings_, request, environment_);
     for (; prepared_ < settings_.prepare.size(); ++prepared_) {
@@ -228,7 +242,10 @@ class CommandClient {
       return Error{ErrorCode::kUnavailable,
                    "the entry does not answer at the options `port` and `path`: " + error};
     }
-    if (Status status = try_command(shell, kWriteCommand, end); !status.ok()) return status;
+    if (Status status =
+            settings_.workload == kRaces ? try_request(shell, end) : try_command(shell, kWriteCommand, end);
+        !status.ok())
+      return status;
     if (Status status = shell.has("read") ? try_command(shell, "read", end) : Status(); !status.ok())
       return status;
     if (Status status = databases_.survey(settings_, end); !status.ok()) return status;
@@ -363,6 +380,7 @@ class CommandClient {
   Settings settings_;
   std::vector<std::string> environment_ = take_environment();
   Databases databases_;
+  RaceCommands races_{settings_, databases_};
   std::optional<MonotonicTime> setup_end_;
   std::size_t setups_ = 0;
   std::size_t prepared_ = 0;  ///< steps that have succeeded

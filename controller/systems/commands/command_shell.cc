@@ -99,6 +99,8 @@ std::vector<std::string> CommandShell::variables() const {
     all.push_back(fmt::format("{}={}", name, address_of(node)));
   const std::string own = address();
   all.push_back("ADDRESS=" + own);
+  if (const std::string* before = request_.member("value").member("before").as_string())
+    all.push_back("BEFORE=" + *before);
   const auto port = settings_.options.find("port");
   const auto https = settings_.options.find("https");
   const Result<bool> secure = parse_boolean(https == settings_.options.end() ? "no" : https->second);

@@ -293,15 +293,20 @@ Status Databases::keep_names(const FoundMarks& found) {
                           os::Durable::kNo);
 }
 
+Status Databases::list_again(Source& source, const Settings& settings) {
+  Reader& reader = *source.database.reader;
+  if (reader.traits().kind != kLenientPlace) return {};
+  Result<std::vector<Table>> now = reader.list_tables(source.database);
+  if (!now.ok()) return now.error();
+  keep_findings(std::exchange(source.tables, *std::move(now)), source.tables);
+  name_places(settings);
+  return {};
+}
+
 Result<std::vector<Row>> Databases::scan(Source& source, const Settings& settings,
                                          const CountRequest& request) {
   Reader& reader = *source.database.reader;
-  if (reader.traits().kind == kLenientPlace) {
-    Result<std::vector<Table>> now = reader.list_tables(source.database);
-    if (!now.ok()) return now.error();
-    keep_findings(std::exchange(source.tables, *std::move(now)), source.tables);
-    name_places(settings);
-  }
+  if (Status listed = list_again(source, settings); !listed.ok()) return listed.error();
   Scan scan{settings.mark_prefix, {}, request.all_rows, request.all_tables};
   for (std::size_t i = 0; i < source.tables.size(); ++i) {
     // Only a scan of all tables shows which of them lead to marks.
@@ -379,6 +384,52 @@ Status Databases::count(const Settings& settings, const CountRequest& request, M
   surveyed_ = std::move(surveyed);
   list_unread(settings, failed, found);
   return keep_names(found);
+}
+
+Status Databases::dump_source(Source& source, const Settings& settings, Dump& dump) {
+  Reader& reader = *source.database.reader;
+  if (Status listed = list_again(source, settings); !listed.ok()) return listed;
+  Scan scan{.prefix = settings.mark_prefix, .due = {}, .dumps = true};
+  for (std::size_t i = 0; i < source.tables.size(); ++i) {
+    const Table& table = source.tables[i];
+    if (table.place.empty()) continue;
+    if (table.bytes > kLargeTableBytes) too_large_.insert(table.place);
+    if (!too_large_.contains(table.place)) scan.due.insert(i);
+    if (!table.hidden.empty()) dump.left_out["the table " + table.place] = table.hidden;
+  }
+  Result<std::vector<Row>> rows = reader.scan(source.database, source.tables, scan);
+  if (!rows.ok()) return rows.error();
+  if (!reader.traits().has_schema) name_places(settings);
+  for (Row& row : *rows) {
+    const Table& table = source.tables[row.table];
+    if (table.place.empty()) continue;
+    DumpedTable& own = dump.tables[table.place];
+    own.is_cache =
+        (table.expires || reader.traits().kind == kSoftPlace) && !settings.footprint.contains(table.place);
+    // The rows of a standby have the same ids.
+    own.rows.emplace(row.id.empty() ? "" : source.database.container.node + row.id, std::move(row.cells));
+    if (own.rows.size() > kDumpRowsMax) too_large_.insert(table.place);
+  }
+  return {};
+}
+
+Result<Dump> Databases::dump(const Settings& settings, MonotonicTime deadline) {
+  shell_.set_deadline(deadline);
+  if (Status status = surveyed_ == settings.containers ? Status() : survey(settings, deadline); !status.ok())
+    return status.error();
+  Dump dump{{}, unread_, !sources_.empty()};
+  for (Source& source : sources_) {
+    if (Status status = dump_source(source, settings, dump); !status.ok()) {
+      surveyed_.reset();
+      return unreadable(full_name(source.database), status.error());
+    }
+  }
+  for (const std::string& place : too_large_) {
+    dump.tables[place] = {.rows = {}, .is_too_large = true};
+    dump.left_out["the table " + place] = fmt::format("it has over {} rows or {} MiB. Start with less data",
+                                                      kDumpRowsMax, kLargeTableBytes >> 20U);
+  }
+  return dump;
 }
 
 }  // namespace ordeal::commands

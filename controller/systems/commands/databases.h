@@ -5,6 +5,7 @@
 
 #include "controller/systems/commands/found_marks.h"
 #include "controller/systems/commands/reader.h"
+#include "controller/systems/commands/row_changes.h"
 
 namespace ordeal::commands {
 
@@ -22,6 +23,8 @@ class Databases {
   /// Surveys first if it has to.
   [[nodiscard]] Status count(const Settings& settings, const CountRequest& request, MonotonicTime deadline,
                              FoundMarks& found);
+  /// All rows of the tables that are small enough. Surveys first if it has to.
+  [[nodiscard]] Result<Dump> dump(const Settings& settings, MonotonicTime deadline);
 
  private:
   struct Source {
@@ -39,6 +42,9 @@ class Databases {
   [[nodiscard]] Status check_sizes();
   [[nodiscard]] Result<std::vector<Row>> scan(Source& source, const Settings& settings,
                                               const CountRequest& request);
+  /// Collections come with their first document.
+  [[nodiscard]] Status list_again(Source& source, const Settings& settings);
+  [[nodiscard]] Status dump_source(Source& source, const Settings& settings, Dump& dump);
   /// Whether this place is in the source, or would be if it had rows.
   [[nodiscard]] bool has_place(const Source& source, const std::string& place) const;
   void list_unread(const Settings& settings, const Unread& failed, FoundMarks& found) const;
@@ -50,6 +56,7 @@ class Databases {
   std::optional<std::vector<Container>> surveyed_;
   std::vector<Source> sources_;
   Unread unread_;
+  std::set<std::string> too_large_;  ///< the places that dumps leave out
   /// The place of each table that has had marks, by its full name. A file shares this with the run's other
   /// programs, so that no table that comes later changes it.
   std::map<std::string, std::string> kept_names_;

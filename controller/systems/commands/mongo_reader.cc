@@ -74,6 +74,7 @@ function unmarked(prefix, depth) {
 function scan(request) {
   var stages = [{$match: {$nor: [{$jsonSchema: {additionalProperties: unmarked(request.prefix, 6)}}]}}];
   if (request.newest) stages.unshift({$limit: request.newest});
+  if (request.dump) stages = [{$limit: request.dump}];
   var collection = server.getDB(request.database).getCollection(request.name);
   for (var found of collection.aggregate(stages, request.newest ? {hint: {$natural: -1}} : {}).toArray()) item(found);
 }
@@ -140,18 +141,20 @@ class MongoReader final : public Reader {
     for (const std::size_t index : scan.due) {
       const Result<std::vector<std::string>> documents = marked_documents(server, tables[index], scan);
       if (!documents.ok()) return documents.error();
-      for (const std::string& document : *documents) rows.push_back({index, {document}, {{"", document}}});
+      for (const std::string& document : *documents)
+        rows.push_back({index, {document}, {{"", document}}, scan.dumps ? id_of(document) : ""});
     }
     return rows;
   }
 
  private:
   Result<std::vector<std::string>> marked_documents(const Database& server, Table& table, const Scan& scan) {
-    const auto newest = [&](std::int64_t count) {
-      return ask(
-          server,
-          {{"database", table.schema}, {"name", table.name}, {"prefix", scan.prefix}, {"newest", count}});
+    const auto some = [&](const char* which, std::int64_t count) {
+      return ask(server,
+                 {{"database", table.schema}, {"name", table.name}, {"prefix", scan.prefix}, {which, count}});
     };
+    if (scan.dumps) return some("dump", std::int64_t{kDumpRowsMax + 1});
+    const auto newest = [&](std::int64_t count) { return some("newest", count); };
     TableFindings& found = table.found;
     const auto reach_anchor = [&](const Result<std::vector<std::string>>& documents) {
       return documents.ok() && !documents->empty() && id_of(documents->back()) == found.anchor;

@@ -52,8 +52,8 @@ class Reader {
   [[nodiscard]] virtual Result<std::vector<Database>> find(const Container& container,
                                                            Sighting& sighting) = 0;
   [[nodiscard]] virtual Result<std::vector<Table>> list_tables(const Database& database) = 0;
-  /// The rows with marks in the tables that are due. It may add tables, and notes in each what speeds up the
-  /// next scan.
+  /// The rows with marks in the tables that are due, or all of them for a dump. It may add tables, and notes
+  /// in each what speeds up the next scan.
   [[nodiscard]] virtual Result<std::vector<Row>> scan(const Database& database, std::vector<Table>& tables,
                                                       const Scan& scan) = 0;
 

@@ -53,10 +53,11 @@ for number in $(printf '%s\n' "$spaces" | sed -n 's/^db\([0-9]*\):.*/\1/p'); do
 done)sh";
 
 /// Gives the next cursor, and a line for each row: the database, the key, the row's number in it, and pairs
-/// of a name and a value. A hash about one write is a row. Otherwise each entry with a mark is one.
+/// of a name and a value. A hash about one write is a row. Otherwise each entry with a mark is one. A line
+/// before it says whether it `dumps`. Each hash is then a row, and so is each other entry.
 constexpr std::string_view kRedisScan = R"lua(
 local cursor, prefix, lines = ARGV[1], ARGV[2], {}
-local function has(text) return text:lower():find(prefix, 1, true) end
+local function has(text) return dumps or text:lower():find(prefix, 1, true) end
 local function digits(letter) return ('%02x'):format(letter:byte()) end
 local function add(key, number, cells)
   if not has(key .. ' ' .. table.concat(cells, ' ')) then return end
@@ -81,8 +82,11 @@ local function read(key)
     add(key, 0, {'value', redis.call(kind == 'string' and 'GET' or 'JSON.GET', key) or ''})
   elseif kind == 'hash' then
     local cells = redis.call('HGETALL', key)
-    if is_record(key, cells) then return add(key, 0, cells) end
+    if dumps or is_record(key, cells) then return add(key, 0, cells) end
     for i = 1, #cells, 2 do add(key, i, {'field', cells[i], 'value', cells[i + 1]}) end
+  elseif kind == 'zset' and dumps then
+    local entries = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
+    for i = 1, #entries, 2 do add(key, i, {'member', entries[i], 'score', entries[i + 1]}) end
   elseif kind == 'stream' then
     for i, entry in ipairs(redis.call('XRANGE', key, '-', '+')) do add(key, i, entry[2]) end
   elseif readers[kind] then
@@ -133,7 +137,8 @@ class RedisReader final : public Reader {
   Result<std::vector<Row>> scan(const Database& server, std::vector<Table>& tables,
                                 const Scan& scan) override {
     const Result<std::string> output =
-        shell_.run(server.container, kRedisScript, {server.endpoint, scan.prefix}, std::string(kRedisScan));
+        shell_.run(server.container, kRedisScript, {server.endpoint, scan.prefix},
+                   std::string(scan.dumps ? "local dumps = true" : "local dumps = false").append(kRedisScan));
     if (!output.ok()) return output.error();
     std::vector<Row> rows;
     std::set<Fields> seen;  // SCAN may give a key twice.
@@ -148,6 +153,11 @@ class RedisReader final : public Reader {
       const auto [index, is_new] = indexes.emplace(name, tables.size());
       if (is_new) tables.push_back({"", name});
       Row& row = rows.emplace_back(Row{index->second, {fields[kRedisKey]}, {}});
+      // The number of an entry changes when others come and go.
+      if (fields[kRedisNumber] == "0") row.id = fields[kRedisKey];
+      if (fields.size() > kFirstRedisCell + 3 && fields[kFirstRedisCell + 2] == "score" && row.id.empty())
+        row.id = fields[kRedisKey] + '\0' + fields[kFirstRedisCell + 1];
+      if (scan.dumps) row.cells.push_back({"name", fields[kRedisKey], true});
       for (std::size_t i = kFirstRedisCell; i + 1 < fields.size(); i += 2) {
         row.texts.front() += " " + fields[i] + " " + fields[i + 1];
         row.cells.push_back({fields[i], fields[i + 1]});

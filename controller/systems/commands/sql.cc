@@ -25,26 +25,29 @@ struct Dialect {
   const char* marked;  ///< the part of a text that may have marks, never null
   const char* glue;    ///< between such parts
   const char* joined;
-  const char* value;
+  const char* value;  ///< its {1} stands for a length
 };
 
 // In MySQL, latin1 accepts any bytes, and compares without case. A result above max_allowed_packet is null.
 constexpr std::array kDialects = {
     Dialect{'"', "encode(convert_to(({0})::text, 'UTF8'), 'hex')", "{0}::text", "encode({0}, 'escape')",
             "lower({0} COLLATE \"C\") LIKE '%{1}%'", "coalesce({0} COLLATE \"C\", '')", " || ' ' || ",
-            "({0})", "'v' || left({0}::text, 2000)"},
+            "({0})", "'v' || left({0}::text, {1})"},
     Dialect{'`', "HEX(CONCAT({0}))", "CONVERT({0} USING latin1)", "CONVERT({0} USING latin1)",
             "{0} LIKE '%{1}%'", "SUBSTRING({0}, LOCATE('{1}', {0}), 1500000)", ", ", "CONCAT_WS(' ', {0})",
-            "CONCAT('v', CONVERT(LEFT({0}, 2000) USING utf8mb4))"},
+            "CONCAT('v', CONVERT(LEFT({0}, {1}) USING utf8mb4))"},
     Dialect{'"', "hex(CAST({0} AS TEXT))", "CAST({0} AS TEXT)", "CAST({0} AS TEXT)",
             "instr(lower({0}), '{1}') > 0", "coalesce({0}, '')", " || ' ' || ", "({0})",
-            "'v' || substr(CAST({0} AS TEXT), 1, 2000)"}};
+            "'v' || substr(CAST({0} AS TEXT), 1, {1})"}};
 
 /// Only PostgreSQL has large objects. Their owner may read them.
 constexpr const char* kLargeObjectText =
     "(SELECT encode(lo_get(o.oid, 0, 16000000), 'escape') FROM pg_largeobject_metadata o "
     "WHERE o.oid = {0} AND pg_has_role(o.lomowner, 'USAGE'))";
 constexpr std::size_t kKeysFollowedMax = 3;
+constexpr int kScannedValueMax = 2000;
+/// A list in one value grows at its end.
+constexpr int kDumpedValueMax = 65536;
 
 struct HiddenRows {
   std::string_view code;
@@ -121,6 +124,23 @@ Select keys_select(Engine engine) {
   JOIN sqlite_master p ON p.type = 'table' AND p.name = k."table" COLLATE NOCASE WHERE m.type = 'table')sql"};
 }
 
+/// 'p', the schema, the table, and a column of its primary key.
+Select primary_keys_select(Engine engine) {
+  if (engine == Engine::kPostgres)
+    return {{"'p'", "n.nspname", "c.relname", "a.attname"},
+            R"sql(FROM pg_constraint k JOIN pg_class c ON c.oid = k.conrelid
+  JOIN pg_namespace n ON n.oid = c.relnamespace
+  JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY (k.conkey)
+  WHERE k.contype = 'p' AND n.nspname !~ '^pg_')sql"};
+  if (engine == Engine::kMysql)
+    return {{"'p'", "table_schema", "table_name", "column_name"},
+            "FROM information_schema.key_column_usage WHERE constraint_name = 'PRIMARY'"};
+  return {
+      {"'p'", "'main'", "m.name", "c.name"},
+      R"sql(FROM pragma_table_list m, pragma_table_info(iif(m.type = 'virtual', 'sqlite_master', m.name)) c
+  WHERE m.schema = 'main' AND c.pk > 0)sql"};
+}
+
 std::string print(const Dialect& dialect, Select select) {
   for (std::string& field : select.fields) field = fmt::format(fmt::runtime(dialect.hex), field);
   return fmt::format("SELECT {} {};\n", fmt::join(select.fields, ", "), select.rest);
@@ -140,13 +160,14 @@ std::string joined(const Dialect& dialect, const std::vector<std::string>& texts
   return texts.empty() ? "''" : fmt::format(fmt::runtime(dialect.joined), fmt::join(texts, dialect.glue));
 }
 
-std::string value_expression(Engine engine, const Column& column, const std::string& name) {
+std::string value_expression(Engine engine, const Column& column, int length) {
   const Dialect& dialect = dialect_of(engine);
+  const std::string name = "t." + quoted_name(dialect, column.name);
   if (column.kind == "opaque") return fmt::format("CASE WHEN {} IS NOT NULL THEN 'v' END", name);
   if (column.kind == "bit") return fmt::format("CONCAT('v', {} + 0)", name);
   const bool is_bytes = column.kind == "bytes";
   return fmt::format(fmt::runtime(dialect.value),
-                     is_bytes ? fmt::format(fmt::runtime(dialect.bytes), name) : name);
+                     is_bytes ? fmt::format(fmt::runtime(dialect.bytes), name) : name, length);
 }
 
 /// The rows of a table `t` that belong to a write.
@@ -206,6 +227,15 @@ MarkedRows marked_rows(const Dialect& dialect, const std::vector<Table>& tables,
   return rows;
 }
 
+std::string dump_query(Engine engine, const Table& table, std::size_t index) {
+  const Dialect& dialect = dialect_of(engine);
+  Select select{{std::to_string(index), "''", "''", "''", "''"},
+                fmt::format("FROM {} t LIMIT {}", table_name(dialect, table), kDumpRowsMax + 1)};
+  for (const Column& column : table.columns)
+    select.fields.push_back(value_expression(engine, column, kDumpedValueMax));
+  return table.columns.empty() ? "" : print(dialect, std::move(select));
+}
+
 }  // namespace
 
 std::string postgres_databases_query() {
@@ -217,7 +247,9 @@ std::string postgres_databases_query() {
 }
 
 std::string schema_query(Engine engine) {
-  return print(dialect_of(engine), columns_select(engine)) + print(dialect_of(engine), keys_select(engine));
+  const Dialect& dialect = dialect_of(engine);
+  return print(dialect, columns_select(engine)) + print(dialect, keys_select(engine)) +
+         print(dialect, primary_keys_select(engine));
 }
 
 std::vector<Table> parse_schema(const std::vector<Fields>& rows) {
@@ -235,6 +267,8 @@ std::vector<Table> parse_schema(const std::vector<Fields>& rows) {
       if (hidden == kHiddenRows.end() || hidden->shows_some)
         tables.back().columns.push_back({row[3], row[4]});
     }
+    if (row.size() == 4 && row[0] == "p" && find(row[1], row[2]) != tables.end())
+      find(row[1], row[2])->primary_key.insert(row[3]);
     if (row.size() != 8 || row[0] != "k") continue;
     const auto child = find(row[1], row[2]);
     const auto parent = find(row[5], row[6]);
@@ -252,6 +286,7 @@ std::vector<Table> parse_schema(const std::vector<Fields>& rows) {
 std::string scan_query(Engine engine, const std::vector<Table>& tables, std::size_t index, const Scan& scan) {
   const Dialect& dialect = dialect_of(engine);
   const Table& table = tables.at(index);
+  if (scan.dumps) return dump_query(engine, table, index);
   const MarkedRows rows = marked_rows(dialect, tables, {index}, scan);
   if (rows.rest.empty()) return {};
   Select select{
@@ -259,7 +294,7 @@ std::string scan_query(Engine engine, const std::vector<Table>& tables, std::siz
        joined(dialect, rows.own), joined(dialect, rows.parents), joined(dialect, rows.ancestors)},
       rows.rest};
   for (const Column& column : table.columns)
-    select.fields.push_back(value_expression(engine, column, "t." + quoted_name(dialect, column.name)));
+    select.fields.push_back(value_expression(engine, column, kScannedValueMax));
   // The planner cannot tell how many rows have marks, and a nested loop over a large table takes minutes.
   return (engine == Engine::kPostgres ? "SET enable_nestloop = off; " : "") +
          print(dialect, std::move(select));

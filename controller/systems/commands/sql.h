@@ -19,7 +19,7 @@ enum class Engine : std::uint8_t { kPostgres, kMysql, kSqlite };
 enum ScanField : std::uint8_t { kTableIndex, kKey, kOwnText, kParentsText, kAncestorsText, kFirstColumn };
 
 /// The rows that hold a mark, or that lead to such a row by up to three foreign keys, as far as the tables'
-/// findings go.
+/// findings go. For a dump, all rows.
 [[nodiscard]] std::string scan_query(Engine engine, const std::vector<Table>& tables, std::size_t index,
                                      const Scan& scan);
 /// One row with the number of rows from this key on. Requires: table.key().

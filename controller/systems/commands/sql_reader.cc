@@ -35,6 +35,7 @@ Row row_of(const Table& table, std::size_t index, Fields fields) {
                        std::ranges::any_of(table.keys, has_column);
     if (const std::string& value = fields[kFirstColumn + i]; value.starts_with('v'))
       row.cells.push_back({column.name, value.substr(1), is_id});
+    if (table.primary_key.contains(column.name)) row.id += fields[kFirstColumn + i] + '\0';
   }
   return row;
 }

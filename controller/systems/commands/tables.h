@@ -26,6 +26,9 @@ struct ForeignKey {
 /// A table this large is read from its floor on, where that is allowed.
 inline constexpr std::uint64_t kLargeTableBytes = std::uint64_t{8} << 20U;
 
+/// A dump of a table ends after one more row than this.
+inline constexpr std::size_t kDumpRowsMax = 20'000;
+
 /// What the scans so far have shown of a table.
 struct TableFindings {
   bool holds_marks = false;  ///< in its own columns
@@ -42,6 +45,7 @@ struct Table {
   std::uint64_t bytes = 0;
   std::vector<Column> columns = {};
   std::vector<ForeignKey> keys = {};
+  std::set<std::string> primary_key = {};
   std::uint64_t rows = 0;   ///< of a collection, about
   bool expires = false;     ///< its rows leave by design
   std::string hidden = {};  ///< why some or all of its rows cannot be read. Empty: all can
@@ -57,6 +61,8 @@ struct Cell {
   std::string column;  ///< empty: the text is the whole row, as a JSON object
   std::string text;
   bool is_id = false;
+
+  friend auto operator<=>(const Cell&, const Cell&) = default;
 };
 
 struct Row {
@@ -65,6 +71,7 @@ struct Row {
   /// any, because a parent may name its latest child.
   std::vector<std::string> texts;
   std::vector<Cell> cells;  ///< those that are not null
+  std::string id = {};      ///< in a dump: what stays when the row changes. Empty: nothing does
 };
 
 struct Scan {
@@ -72,6 +79,7 @@ struct Scan {
   std::set<std::size_t> due;  ///< indexes of tables
   bool all_rows = true;       ///< false: large tables may be read from their floor on
   bool finds_floors = false;
+  bool dumps = false;  ///< every row is wanted, with its id and without its texts
 };
 
 using Fields = std::vector<std::string>;

@@ -161,10 +161,17 @@ std::string_view Conversations::new_data(Connection& connection, const Segment& 
   if ((first > 0 || !connection.is_callers_turn) && read_request_line(data.substr(first)))
     connection.pipelines = true;
   if (!connection.is_callers_turn) return data;
+  data.remove_prefix(unanswered_size(data));
   // If the answer to a handshake were lost, no request would ever arrive.
   const std::size_t handshake = tls_handshake_size(data, connection.is_handshake_unfinished);
   if (handshake > data.size()) *connection.request_end += static_cast<std::uint32_t>(handshake - data.size());
   return data.substr(std::min(handshake, data.size()));
+}
+
+bool Conversations::is_chosen(MessageRule& rule, Connection& connection, std::string_view data) {
+  if (!rule.call) return rule.choose();
+  const std::optional<Statement> statement = read_statement(data, connection.prepared);
+  return statement && rule.choose(*statement);
 }
 
 void Conversations::meet_request(Connection& connection, const Segment& segment, std::string_view data,
@@ -179,7 +186,7 @@ void Conversations::meet_request(Connection& connection, const Segment& segment,
         (rule.shape == MessageShape::kRepeat && !line) || (!from_caller && rule.shape != MessageShape::kHold))
       continue;
     connection.is_spared = false;
-    if (!rule.choose()) continue;
+    if (!is_chosen(rule, connection, data)) continue;
     connection.fault = id;
     connection.stage = Stage::kAwaitingReply;
     if (rule.shape == MessageShape::kLoseReply || rule.shape == MessageShape::kRepeat || rule.delays_reply)

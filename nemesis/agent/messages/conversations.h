@@ -94,7 +94,8 @@ class Conversations {
     bool holds_caller = false;
     bool holds_server = false;
     std::vector<QueuedPacket> held = {};
-    std::string request = {};  ///< to be repeated
+    std::string request = {};   ///< to be repeated
+    std::string prepared = {};  ///< for read_statement
   };
   struct HeldDatagram {
     QueuedPacket packet;
@@ -106,6 +107,8 @@ class Conversations {
   void take_segment(QueuedPacket packet, const Segment& segment, bool from_caller, MonotonicTime now);
   /// Gives what the caller sends for the first time.
   static std::string_view new_data(Connection& connection, const Segment& segment);
+  /// Whether a rule that applies to this request also chooses it.
+  static bool is_chosen(MessageRule& rule, Connection& connection, std::string_view data);
   void meet_request(Connection& connection, const Segment& segment, std::string_view data, bool from_caller,
                     bool is_incoming);
   void meet_reply(Connection& connection, const Segment& segment);

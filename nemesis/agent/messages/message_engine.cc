@@ -68,7 +68,13 @@ boost::json::object MessageEngine::counters(const std::string& fault) {
   const std::scoped_lock lock(mutex_);
   const auto rule = conversations_.rules().find(fault);
   if (rule == conversations_.rules().end()) return {};
-  return {{"messages", rule->second.met}, {"struck_messages", rule->second.struck}};
+  const MessageRule& own = rule->second;
+  boost::json::object counters{{"messages", own.met}, {"struck_messages", own.struck}};
+  if (own.call) {
+    counters["calls"] = boost::json::array(own.calls.begin(), own.calls.end());
+    counters["reads"] = boost::json::array(own.reads.begin(), own.reads.end());
+  }
+  return counters;
 }
 
 void MessageEngine::serve() {

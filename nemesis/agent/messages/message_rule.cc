@@ -58,6 +58,10 @@ boost::json::object read_message_fault(bool of_lookups, JsonObject& body) {
   for (const char* name : {"method", "path"}) members[name] = body.has(name) ? body.text(name) : "";
   for (const char* name : {"silent", "reply"}) members[name] = body.flag(name);
   members["status"] = body.integer_or("status", 400, 599, 503);
+  if (body.has("call")) {
+    members["call"] = body.text("call");
+    members["call_number"] = body.integer_or("call_number", 0, UINT32_MAX, 0);
+  }
   read_remotes(body, members);
   return members;
 }
@@ -80,6 +84,8 @@ MessageRule::MessageRule(const boost::json::object& members)
   status = static_cast<std::uint32_t>(os::count_at(body, "/status"));
   share_ppm = os::count_at(body, "/share_ppm");
   calls_max = os::count_at(body, "/calls_max");
+  if (members.contains("call"))
+    call = {os::text_at(body, "/call"), static_cast<std::uint32_t>(os::count_at(body, "/call_number"))};
 }
 
 void MessageRule::add_search_domains(const std::string& resolv_conf) {
@@ -122,6 +128,17 @@ bool MessageRule::choose() {
   ++met;
   if (share_ppm == 0 || (calls_max > 0 && chosen == calls_max) ||
       (chosen > 0 && !rng.chance(share_ppm, kAllMessagesPpm)))
+    return false;
+  ++chosen;
+  return true;
+}
+
+bool MessageRule::choose(const Statement& statement) {
+  ++met;
+  if (calls.size() == kCallsListedMax) return false;
+  calls.push_back(statement.text);
+  if (!statement.may_write) reads.insert(statement.text);
+  if (statement.text != call.value().text || std::ranges::count(calls, statement.text) != call->number)
     return false;
   ++chosen;
   return true;

@@ -1,14 +1,17 @@
 #pragma once
 // One fault of the kind `request` or `dns`: which messages it chooses, and what it has done so far.
 
+#include "common/message_fault.h"
 #include "common/prng.h"
 #include "common/remote.h"
 #include "common/time.h"
 #include "nemesis/agent/json.h"
 #include "nemesis/agent/messages/protocols.h"
 #include "nemesis/agent/messages/segment.h"
+#include "nemesis/agent/messages/statements.h"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +45,8 @@ struct MessageRule {
   [[nodiscard]] bool applies_to(const DnsQuery& query) const;
   /// Counts a message that it applies to. The first is always chosen, unless the share is 0.
   [[nodiscard]] bool choose();
+  /// The same for a call to a database, which it also lists. Requires: `call`.
+  [[nodiscard]] bool choose(const Statement& statement);
 
   MessageShape shape = MessageShape::kLoseReply;
   bool of_lookups = false;
@@ -56,11 +61,14 @@ struct MessageRule {
   std::uint32_t status = 0;
   std::uint64_t share_ppm = 0;
   std::uint64_t calls_max = 0;
+  std::optional<CallChoice> call;
   Rng rng;
 
   std::uint64_t met = 0;
   std::uint64_t chosen = 0;
-  std::uint64_t struck = 0;  ///< fewer than were chosen, if a reply has not come
+  std::uint64_t struck = 0;        ///< fewer than were chosen, if a reply has not come
+  std::vector<std::string> calls;  ///< the first of those that it met, if it has a `call`
+  std::set<std::string> reads;     ///< those of them that do not write
 };
 
 }  // namespace ordeal::agent

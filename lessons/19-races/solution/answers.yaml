@@ -1,0 +1,2 @@
+prediction: "no"
+call: COMMIT

@@ -1,0 +1,34 @@
+version: 1
+name: wallet
+nodes: 3
+options: {port: 8080}
+needs:
+  ls /usr/lib/postgresql/*/bin/postgres: apt-get install postgresql
+  /usr/bin/python3 -c "import psycopg2": apt-get install python3-psycopg2
+  curl: apt-get install curl
+lists:
+  database: {each: "{{host}}", role: db}
+node:
+  user: nobody # PostgreSQL refuses to run as root.
+  files: {"{{data}}/hba.conf": "host all all all trust\n"}
+  before_first_start:
+    - role: db
+      run: [sh, -c, 'ln -sfn "$(ls -dv /usr/lib/postgresql/*/bin | tail -n 1)" "$0"', "{{data}}/bin"]
+    - role: db
+      run: ["{{data}}/bin/initdb", --no-sync, --locale=C, -U, postgres, "{{data}}/db"]
+roles:
+  web:
+    nodes: [n1, n2]
+    processes:
+      web: [/usr/bin/python3, -B, "{{folder}}/server.py", "{{database}}"]
+  db:
+    passive: true
+    processes:
+      postgres: ["{{data}}/bin/postgres", -D, "{{data}}/db", -h, "{{ip}}", -k, "", -c, "hba_file={{data}}/hba.conf"]
+commands:
+  prepare: curl -fsS "$URL/create-tables" -d ""
+  requests:
+    sign-up: curl -fsS "$URL/sign-up" -d "$MARK"
+    top-up: curl -fsS "$URL/top-up" -d "$MARK"
+  read: curl -fsS "$URL/rows"
+  check: curl -fsS "$URL/audit"
