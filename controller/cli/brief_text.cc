@@ -223,6 +223,10 @@ std::string checks_text(const report::VerdictRecord& verdict) {
                               (finding.verdict == Verdict::kValid && finding.checker != kControlResult &&
                                verdict.headline.checker != "availability");
     if (verdict.verdict == report::RunVerdict::kInvalid && adds_nothing && !is_subject) continue;
+    // Races have no load whose gaps would mean something.
+    if (finding.checker == "availability" && finding.verdict == Verdict::kValid &&
+        std::ranges::count(verdict.findings, kRaces, &Finding::checker) > 0)
+      continue;
     const std::string extent = extent_words(finding);
     const bool told = is_subject && (subject.witness != nullptr ||
                                      verdict.headline.text.find(finding.why) != std::string::npos);

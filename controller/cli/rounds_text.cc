@@ -5,6 +5,7 @@
 #include "controller/cli/text_table.h"
 #include "controller/report/known_text.h"
 #include "controller/report/round_table.h"
+#include "controller/run/command_terms.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -45,7 +46,8 @@ std::vector<std::string> reason_lines(const std::vector<report::RoundResult>& sh
 
 }  // namespace
 
-std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::optional<std::size_t> columns) {
+std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::optional<std::size_t> columns,
+                        bool is_brief) {
   if (rounds.empty()) return "";
   std::vector<report::RoundResult> shown = report::worst_first(rounds);
   // Beside failures, the rounds that passed only fill the screen.
@@ -54,8 +56,9 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
         return round.outcome != report::RoundOutcome::kPassed;
       }));
   const bool has_failure = shown.front().outcome == report::RoundOutcome::kFailed;
-  const std::size_t most =
-      has_failure ? std::clamp(unpassed, kRoundsBesideFailure, kRoundsShownMax) : kRoundsShownMax;
+  const std::size_t most = is_brief      ? kRoundsBesideFailure
+                           : has_failure ? std::clamp(unpassed, kRoundsBesideFailure, kRoundsShownMax)
+                                         : kRoundsShownMax;
   if (columns && shown.size() > most) shown.resize(most);
   const std::size_t width = columns.value_or(std::string::npos);
   std::vector<TextRow> rows = {TextRow(report::kRoundColumns.begin(), report::kRoundColumns.end())};
@@ -76,7 +79,8 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
 }
 
 std::string rounds_text(const campaign::RunResult& result) {
-  return rounds_text(result.verdict.rounds, is_verbose() ? std::nullopt : std::optional(output_columns()));
+  return rounds_text(result.verdict.rounds, is_verbose() ? std::nullopt : std::optional(output_columns()),
+                     /*is_brief=*/std::ranges::count(result.verdict.findings, kRaces, &Finding::checker) > 0);
 }
 
 std::string replay_text(const campaign::RunResult& result) {

@@ -454,7 +454,8 @@ void add_races_command(CLI::App& app, const std::vector<std::string>& argv, std:
       ->required();
   add_value(command, "--set", "KEY=VALUE", plan.settings, "Set an option of the system. May be repeated.");
   add_value(command, "--time-limit", "TIME", plan.time_limit,
-            "Begin no further round after this time. Default: 4m.");
+            "After this time, hold no more calls that only read. All other rounds are played in any case. "
+            "Default: 4m.");
   add_value(command, "--only", "NAME", plan.only,
             "Play only the rounds of this name, such as 'sign-up *'. May be repeated.")
       ->allow_extra_args(false);

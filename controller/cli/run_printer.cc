@@ -181,7 +181,9 @@ void print_run_result(const campaign::RunResult& result) {
   } else {
     fmt::print("{}", checks_text(verdict));
     // They show that the run tested something, which a violation shows by itself.
-    if (verdict.verdict != report::RunVerdict::kInvalid || !verdict.healed) print_counts(verdict);
+    const bool has_races = std::ranges::count(verdict.findings, kRaces, &Finding::checker) > 0;
+    if ((verdict.verdict != report::RunVerdict::kInvalid && !has_races) || !verdict.healed)
+      print_counts(verdict);
   }
   for (const report::ComponentInfo& component : result.info.components) {
     if (component.restarts > 0)

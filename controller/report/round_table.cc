@@ -27,6 +27,7 @@ std::string served_cell(const RoundResult& round) {
 
 std::string recovery_cell(const RoundResult& round) {
   if (round.never_recovered) return "never";
+  if (round.data_checked && !round.recovered_in) return "-";  // A race leaves nothing to recover from.
   return round.recovered_in ? fmt::format("{:.1f} s", round.recovered_in->seconds()) : "not seen";
 }
 

@@ -65,6 +65,11 @@ bool counts_rows(const RowFact& fact) {
   return fact.aspect == Aspect::kAdded || fact.aspect == Aspect::kRemoved;
 }
 
+/// `acl` for `acl.a7.read`.
+RowFact of_whole_object(const RowFact& fact) {
+  return {fact.aspect, fact.table, fact.column.substr(0, fact.column.find('.'))};
+}
+
 bool has_mark(const FactValues& values, std::string_view mark) {
   return std::ranges::any_of(values,
                              [&](const auto& value) { return value.find(mark) != std::string::npos; });
@@ -139,7 +144,11 @@ void RaceEvidence::learn() {
       const std::vector<std::size_t> group = samples(senders, order);
       for (const std::size_t play : group) {
         for (const auto& table : plays_[play].reading.change) touched_.insert(table.first);
-        varying_.merge(unequal_facts(facts(group.front()), facts(play)));
+        const Facts first = facts(group.front());
+        const Facts own = facts(play);
+        // The members of an object may be named by ids, as those of a list of permissions are.
+        for (const RowFact& fact : unequal_facts(first, own))
+          varying_.insert(first.contains(fact) == own.contains(fact) ? fact : of_whole_object(fact));
       }
     }
   }
@@ -154,11 +163,14 @@ std::set<std::string> RaceEvidence::uneven_tables() const {
   return tables;
 }
 
+bool RaceEvidence::varies(const RowFact& fact) const {
+  return varying_.contains(fact) || varying_.contains(of_whole_object(fact)) ||
+         varying_.contains({Aspect::kAdded, fact.table}) || varying_.contains({Aspect::kRemoved, fact.table});
+}
+
 /// A table that no sample has touched may log errors.
 bool RaceEvidence::is_compared(const RowFact& fact) const {
-  return touched_.contains(fact.table) && !varying_.contains(fact) &&
-         !varying_.contains({Aspect::kAdded, fact.table}) &&
-         !varying_.contains({Aspect::kRemoved, fact.table});
+  return touched_.contains(fact.table) && !varies(fact);
 }
 
 std::set<std::string> RaceEvidence::tables() const {
@@ -204,9 +216,8 @@ std::string RaceEvidence::why_untestable() const {
 }
 
 bool RaceEvidence::are_alike(const StoreChange& one, const StoreChange& other) const {
-  return std::ranges::all_of(unequal_facts(facts_of(one), facts_of(other)), [&](const RowFact& fact) {
-    return varying_.contains(fact) || varying_.contains({Aspect::kAdded, fact.table});
-  });
+  return std::ranges::all_of(unequal_facts(facts_of(one), facts_of(other)),
+                             [&](const RowFact& fact) { return varies(fact); });
 }
 
 std::vector<RaceDifference> RaceEvidence::compare(const Facts& found, const Facts& right,
@@ -230,6 +241,25 @@ bool RaceEvidence::has_further_refusal(const RacePlay& play) const {
   return !group.empty() && play.acknowledged() < plays_[group.front()].acknowledged();
 }
 
+/// A user may have been told that the seat is theirs, although the data is that of an order that refuses
+/// them.
+std::vector<RaceDifference> RaceEvidence::compare_owners(const RacePlay& play, std::size_t sample) const {
+  const Facts found = facts_of(play.reading.change);
+  const auto find_mark = [&](const char* mark) {
+    return std::ranges::find_if(
+        found, [&](const auto& each) { return is_compared(each.first) && has_mark(each.second, mark); });
+  };
+  const std::vector<std::string>& in_turn = plays_[sample].errors;
+  for (std::size_t i = 0; i < std::min(play.errors.size(), in_turn.size()); ++i) {
+    const char* own = i == 0 ? kFirstMark : kSecondMark;
+    const auto other = find_mark(i == 0 ? kSecondMark : kFirstMark);
+    if (play.errors[i].empty() && !in_turn[i].empty() && find_mark(own) == found.end() &&
+        other != found.end())
+      return {{other->first, other->second, {own}, sample}};
+  }
+  return {};
+}
+
 std::vector<RaceDifference> RaceEvidence::compare_in_turn(const RacePlay& play) const {
   const Facts found = facts_of(play.reading.change);
   std::optional<std::vector<RaceDifference>> nearest;
@@ -239,20 +269,7 @@ std::vector<RaceDifference> RaceEvidence::compare_in_turn(const RacePlay& play) 
     const RacePlay& sample = plays_[group.front()];
     const Facts right = facts_of(sample.reading.change);
     std::vector<RaceDifference> own = compare(found, right, group.front());
-    // Two users were both told that the seat is theirs, and the data is that of an order that refuses one.
-    for (std::size_t i = 0; own.empty() && play.senders == Senders::kTwoMarks && i < play.errors.size();
-         ++i) {
-      const auto [mark, other] =
-          i == 0 ? std::pair(kFirstMark, kSecondMark) : std::pair(kSecondMark, kFirstMark);
-      const auto holds = [&](const char* wanted) {
-        return std::ranges::find_if(found, [&](const auto& each) {
-          return is_compared(each.first) && has_mark(each.second, wanted);
-        });
-      };
-      if (play.errors[i].empty() && i < sample.errors.size() && !sample.errors[i].empty() &&
-          holds(mark) == found.end() && holds(other) != found.end())
-        own.push_back({holds(other)->first, holds(other)->second, {mark}, group.front()});
-    }
+    if (own.empty() && play.senders == Senders::kTwoMarks) own = compare_owners(play, group.front());
     if (!nearest || own.size() < nearest->size()) nearest = std::move(own);
   }
   return nearest.value_or(std::vector<RaceDifference>());

@@ -76,9 +76,11 @@ class RaceEvidence {
   using Facts = std::map<RowFact, std::vector<std::string>>;
 
   void learn();
+  [[nodiscard]] bool varies(const RowFact& fact) const;
   [[nodiscard]] bool is_compared(const RowFact& fact) const;
   [[nodiscard]] std::vector<RaceDifference> compare(const Facts& found, const Facts& right,
                                                     std::size_t sample) const;
+  [[nodiscard]] std::vector<RaceDifference> compare_owners(const RacePlay& play, std::size_t sample) const;
   [[nodiscard]] std::vector<RaceDifference> compare_in_turn(const RacePlay& play) const;
   [[nodiscard]] std::vector<RaceDifference> compare_refused(const RacePlay& play) const;
 

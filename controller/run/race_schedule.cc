@@ -253,13 +253,7 @@ void RaceSchedule::add_trials(RunOutput& output) {
 void RaceSchedule::conclude() {
   if (plan_.races != RacesPlan())
     tally_.leave_unchecked("rounds-unplayed", "the rounds that --only or --skip has left out");
-  const std::size_t writes = races_.size() + lost_replies_.size();
-  if (writes > 0) {
-    const std::string text = fmt::format("the time was up before the round `{}`. Raise --time-limit",
-                                         (races_.empty() ? lost_replies_ : races_).front().round);
-    tally_.leave_unchecked("rounds-unplayed", "some calls that may write, because " + text);
-    tally_.blame_in_the_end("rounds-unplayed", text);
-  } else if (const Status known = check_round_names("--only", plan_.races.only, names_); !known.ok()) {
+  if (const Status known = check_round_names("--only", plan_.races.only, names_); !known.ok()) {
     tally_.blame_in_the_end("rounds-unplayed", known.error().message);
   } else if (trials_ == 0 && plan_.races != RacesPlan()) {
     tally_.blame_in_the_end("rounds-unplayed", "--only and --skip leave no trial");
@@ -275,7 +269,7 @@ bool RaceSchedule::next_round(bool has_time, RunOutput& output) {
   if (round_ && !round_->is_trial()) add_trials(output);
   round_.reset();
   for (std::deque<RacePlay>* queue : {&races_, &lost_replies_, &reads_}) {
-    if (queue->empty() || !has_time) continue;
+    if (queue->empty() || (queue == &reads_ && !has_time)) continue;
     round_ = std::move(queue->front());
     queue->pop_front();
     evidence_[round_->request];

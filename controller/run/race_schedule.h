@@ -34,7 +34,7 @@ class RaceSchedule {
     return evidence().are_alike(one, other);
   }
   void played(RacePlay play) { evidence_.at(round_.value().request).add(std::move(play)); }
-  /// Ends the round, and begins the next. False: there is none, or `has_time` is false.
+  /// Ends the round, and begins the next. False: there is none. `has_time`: for the calls that only read.
   [[nodiscard]] bool next_round(bool has_time, RunOutput& output);
 
  private:

@@ -106,6 +106,7 @@ void ReadBack::list_reads(MonotonicTime now) {
   }
   if (only_probes()) {
     if (recovered_) tally_.waive_final_reads();
+    if (plays_races(plan_)) return;
     // The nodes of an application share their data.
     if (counts_marks(plan_) && (plan_.nodes == 1 || !plan_.system.node_names.empty())) return;
     return tally_.leave_unchecked(

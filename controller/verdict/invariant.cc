@@ -41,12 +41,16 @@ std::vector<InvariantBreak> invariant_breaks(const HistoryTable& history) {
 std::string break_text(const RoundFacts& facts, const InvariantBreak& broken) {
   const Op line = facts.history.op(broken.line);
   const auto later = std::ranges::upper_bound(facts.faults, broken.seen, {}, &FaultRecord::asked);
+  std::string when = later == facts.faults.begin()
+                         ? "after the load"
+                         : "after the heal of " + fault_words(facts, *std::prev(later));
+  for (const report::RoundResult& round : race_rounds(facts.history)) {
+    if (round.began < broken.seen) when = fmt::format("after the round `{}`", round.name);
+  }
   return fmt::format(
       "`check` held at {:.1f} s, but not {}. The load rested for {}, and `check` still printed: {}",
-      broken.held.seconds(),
-      later == facts.faults.begin() ? "after the load"
-                                    : "after the heal of " + fault_words(facts, *std::prev(later)),
-      report::length_words(line.time - broken.seen), terminal_text(detail_text(line.value, "output"), 300));
+      broken.held.seconds(), when, report::length_words(line.time - broken.seen),
+      terminal_text(detail_text(line.value, "output"), 300));
 }
 
 /// A round has passed only if the invariant held after it.

@@ -224,7 +224,6 @@ std::vector<report::RoundResult> race_rounds(const HistoryTable& history) {
     round.name = round.fault = printable(played.name);
     round.began = played.evidence->plays()[played.plays.front()].began;
     round.healed = round.ended = history.time(played.lines.back());
-    round.recovered_in = Duration();
     round.why = doubt_of(played);
     round.data_checked = round.why.empty();
     round.outcome = round.why.empty() ? RoundOutcome::kPassed : RoundOutcome::kInconclusive;

@@ -28,7 +28,7 @@ needs_of() {
     build) ordeal_install_for_build "${ORDEAL_RUN_PACKAGES[@]}" "${ORDEAL_TEST_PACKAGES[@]}" ;;
     integration)
       needs etcd-server mariadb-server python3-pymysql prometheus golang-go 'chromium-headless-shell?' \
-        "${ORDEAL_SITE_PACKAGES[@]}" "${ORDEAL_SSH_PACKAGES[@]}"
+        "${ORDEAL_SITE_PACKAGES[@]}" "${ORDEAL_SSH_PACKAGES[@]}" "${ORDEAL_SHOP_PACKAGES[@]}"
       needs_guest
       ;;
     long)

@@ -27,14 +27,33 @@ fs::path newest_in(const fs::path& folder, const char* pattern) {
   return newest;
 }
 
+bool is_ubuntu() {
+  const Result<std::string> release = os::read_file("/etc/os-release");
+  return release.ok() && release->find("ubuntu") != std::string::npos;  // in ID, or a derivative's ID_LIKE
+}
+
+/// Debian's kernel, or else Ubuntu's. Empty: neither.
+fs::path kernel_program_in(const fs::path& boot) {
+  const fs::path debian = newest_in(boot, "vmlinuz-*-amd64");
+  return debian.empty() ? newest_in(boot, "vmlinuz-*-generic") : debian;
+}
+
 Kernel kernel_in(const CacheEntry& root) {
-  const std::string name = newest_in(root.folder / "boot", "vmlinuz-*-amd64").filename();
+  const std::string name = kernel_program_in(root.folder / "boot").filename();
   return {root, name.substr(std::min(name.size(), kKernelPrefix.size()))};
 }
 
 Status unpack(const fs::path& package, const fs::path& folder) {
   Result<std::string> done = run_tool({"dpkg-deb", "--extract", package, folder});
   const Kernel kernel = kernel_in({folder, nullptr});
+  if (kernel.version.ends_with("-generic")) {  // Ubuntu ships the modules in packages of their own.
+    for (const std::string_view part : {"modules", "modules-extra"}) {
+      const fs::path modules =
+          newest_in(package.parent_path(), fmt::format("linux-{}-{}_*.deb", part, kernel.version).c_str());
+      if (done.ok() && (part == "modules" || !modules.empty()))
+        done = run_tool({"dpkg-deb", "--extract", modules, folder});
+    }
+  }
   if (!done.ok() || kernel.version.empty())
     return Error{
         ErrorCode::kUnsupported,
@@ -51,14 +70,15 @@ Status unpack(const fs::path& package, const fs::path& folder) {
 
 fs::path find_kernel_file() {
   const fs::path package = newest_in(cache_folder(), "linux-image-*.deb");
-  return package.empty() ? newest_in("/boot", "vmlinuz-*-amd64") : package;
+  return package.empty() ? kernel_program_in("/boot") : package;
 }
 
 std::string how_to_get_kernel() {
-  return fmt::format(
-      "mkdir -p {0} && (cd {0} && apt-get download $(apt-cache depends linux-image-cloud-amd64 | awk "
-      "'/Depends/ {{print $2}}'))",
-      cache_folder().string());
+  const char* const packages = is_ubuntu() ? "linux-image-generic | awk '/Depends: linux-(image|modules)/ "
+                                             "{print $2; if (sub(/-image-/, \"-modules-\", $2)) print $2}'"
+                                           : "linux-image-cloud-amd64 | awk '/Depends/ {print $2}'";
+  return fmt::format("mkdir -p {0} && (cd {0} && apt-get download $(apt-cache depends {1}))",
+                     cache_folder().string(), packages);
 }
 
 Result<Kernel> open_kernel() {

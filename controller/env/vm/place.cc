@@ -20,7 +20,7 @@ constexpr bool kHasGuestsPrograms = false;
 /// Empty: nothing is missing.
 std::string what_to_install(bool only_qemu) {
   if (!only_qemu && (!kHasGuestsPrograms || !os::find_program("dpkg-query")))
-    return "use Debian on x86-64, because the guest runs this machine's packages";
+    return "use Debian or Ubuntu on x86-64, because the guest runs this machine's packages";
   std::vector<std::string> packages;
   for (const auto& [program, package] : {std::pair{kQemuProgram, "qemu-system-x86"},
                                          {"mkfs.erofs", "erofs-utils"},

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <tuple>
 #include <utility>
 
 namespace ordeal::agent {
@@ -89,10 +90,16 @@ Statement sql_statement(std::string_view sql, bool is_mysql) {
     statement.may_write = statement.may_write || (!words.empty() && is_among(words.front(), kWrites));
   }
   const std::string lower = ascii_lower(text);
-  if (const std::size_t from = lower.find(" from ");
-      lower.starts_with("select ") && from != std::string::npos && from > kColumnsBytesMax)
-    text = text.substr(0, "select "sv.size()) + "..." + text.substr(from);
-  text.resize(std::min(text.size(), kStatementBytesMax));
+  // A long list of columns would hide the table and the condition.
+  for (const auto& [verb, before, after] :
+       {std::tuple("select "sv, "select "sv, " from "sv), std::tuple("insert "sv, "("sv, ")"sv)}) {
+    const std::size_t from = std::min(lower.find(before), lower.size()) + before.size();
+    const std::size_t to = lower.find(after, from);
+    if (lower.starts_with(verb) && to != std::string::npos && to - from > kColumnsBytesMax)
+      text.replace(from, to - from, "...");
+  }
+  if (text.size() > kStatementBytesMax)
+    text = text.substr(0, text.rfind(' ', kStatementBytesMax)).substr(0, kStatementBytesMax) + " ...";
   return statement;
 }
 

@@ -8,9 +8,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import psycopg2
 import pymysql
 
-DB = os.environ["DB"]
 IS_BROKEN = os.environ["BROKEN"] == "yes"
-DRIVER = psycopg2 if DB == "postgres" else pymysql
+DRIVER = psycopg2 if os.environ["DB"].startswith("postgres") else pymysql
 rooms = itertools.count(1)
 
 
@@ -19,7 +18,7 @@ class RefusedError(Exception):
 
 
 def transaction(work, level=None):
-    with closing(DRIVER.connect(host=DB, user="forms", password="damson-3141", database="forms")) as db:
+    with closing(DRIVER.connect(host="db", user="forms", password="damson-3141", database="forms")) as db:
         sql = db.cursor()
         if level:
             sql.execute(f"SET TRANSACTION ISOLATION LEVEL {level}")

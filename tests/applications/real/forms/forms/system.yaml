@@ -1,7 +1,7 @@
 version: 1
 name: forms
-options: {port: 8080, db: [postgres, mariadb], broken: ["no", "yes"]}
-compose: {path: ../compose.yaml, profiles: ["{{db}}"], set: {DB: "{{db}}", BROKEN: "{{broken}}"}}
+options: {port: 8080, db: ["postgres:15", "mariadb:10.11"], broken: ["no", "yes"]}
+compose: {path: ../compose.yaml, set: {DB: "{{db}}", BROKEN: "{{broken}}"}}
 entry: [web]
 commands:
   prepare: curl -fsS "$URL/create" -d ""

@@ -1,0 +1,129 @@
+"""`ordeal races`. Wallet needs PostgreSQL on this machine, and the others `real/with`. ORDEAL names the program."""
+
+import glob
+import json
+import os
+import shutil
+import subprocess
+
+import test_main
+from footprints_test import HERE, Application
+from shop import ROOT, disagreements
+
+LESSON = ROOT / "lessons/19-races"
+
+
+class Races(Application):
+    system = "races"
+
+    def play(self, expected, *flags):
+        """Gives the symptom and the table of each finding that counts, by request."""
+        done = self.ordeal("races", "--system", self.system, *flags)
+        self.said = " ".join(done.stdout.split())
+        self.assertEqual(done.returncode, expected, done.stdout)
+        if expected > 2:
+            return None
+        self.assertEqual(disagreements(self.folder / "store"), [], done.stdout)
+        checks = json.loads(self.stored("verdict.json"))["findings"]
+        found = [each for check in checks if check["checker"] == "races" for each in check["details"]["races"]]
+        return {(each["round"].split()[0], each["code"], each["table"]) for each in found if each["code"] != "differs"}
+
+
+class Wallet(Races):
+    source = LESSON / "start"
+    system = "."
+
+    def setUp(self):
+        has_driver = subprocess.run(["/usr/bin/python3", "-c", "import psycopg2"], capture_output=True).returncode == 0
+        if not has_driver or not glob.glob("/usr/lib/postgresql/*/bin/postgres"):
+            self.skipTest("PostgreSQL or python3-psycopg2 is missing")
+        super().setUp()
+        os.chmod(self.folder.parent, 0o755)
+
+    def edit(self, old, new):
+        file = self.folder / "system.yaml"
+        self.assertIn(old, file.read_text())
+        file.write_text(file.read_text().replace(old, new))
+
+
+class Short(Wallet):
+    def test_a_race_is_found_and_drawn_beside_a_known_retry(self):
+        self.edit("commands:", "known: [{round: top-up *, symptom: duplicate, reason: <i>later</i>}]\ncommands:")
+        found = self.play(1, "--only", "sign-up double-click at INSERT*", "--only", "top-up lose-reply at COMMIT")
+        self.assertEqual(found, {("sign-up", "duplicated", "users"), ("top-up", "duplicated", "payments")})
+        self.assertIn("2 failed (1 known)", self.said)
+        page = self.stored("report.html")
+        self.assertRegex(page, "SELECT . FROM users.*Held:.*INSERT INTO users.*COMMIT.*Released:")
+        self.assertNotIn("<i>later", page)
+
+    def test_bad_requests_are_refused_before_the_start(self):
+        self.play(254, "--only", "sing-up *")
+        self.assertIn("Did you mean 'sign-up'?", self.said)
+        self.edit("    top-up:", "    Top Up:")
+        self.play(254)
+        self.assertIn("needs another name", self.said)
+
+
+class Long(Wallet):
+    def test_known_races_give_exit_code_0(self):
+        self.edit("commands:", "known: [{round: sign-up *, symptom: duplicate, reason: later}]\ncommands:")
+        self.assertEqual(self.play(0, "--skip", "top-up *"), {("sign-up", "duplicated", "users")})
+
+    def test_requests_that_cannot_be_tested_are_not_accused(self):
+        shutil.copy(LESSON / "solution/wallet.py", self.folder)
+        self.edit("  requests:\n", """  requests:
+    once: curl -fsS "$URL/sign-up" -d same
+    nothing: curl -fsS "$URL/audit"
+    growing: echo >> count; for n in $(seq "$(wc -l < count)"); do curl -fsS "$URL/top-up" -d "$MARK$n"; done
+""")
+        self.assertEqual(self.play(2, "--skip", "top-up *"), set())
+        for words in "`once`, because it cannot be repeated", "`nothing`, because it changes nothing", "never the same":
+            self.assertIn(words, self.said)
+
+    def test_a_name_that_matches_no_round_proves_nothing(self):
+        self.play(2, "--only", "sign-up double-click at INSERT user")
+        self.assertIn("Did you mean 'sign-up double-click at INSERT users'?", self.said)
+
+    def test_the_lesson(self):
+        done = self.ordeal("learn", "test", "19")
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+
+class Forms(Races):
+    source = HERE / "real/forms"
+    system = "forms"
+
+    def check_database(self, image):
+        self.assertEqual(self.play(0, "--set", f"db={image}"), set())
+        self.assertEqual(self.play(1, "--set", f"db={image}", "--set", "broken=yes"),
+                         {("unique-index", "duplicated", "users"), ("row-lock", "lost-update", "stock"),
+                          ("optimistic", "lost-update", "stock"), ("atomic", "lost-update", "stock"),
+                          ("serializable", "duplicated", "bookings"), ("retried", "duplicated", "bookings")})
+
+    def test_postgres(self):
+        self.check_database("postgres:15")
+
+    def test_mariadb(self):
+        self.check_database("mariadb:10.11")
+
+
+class WordPress(Races):
+    source = HERE / "real/wordpress"
+
+    def test_its_races_and_doubled_retries(self):
+        self.assertEqual(self.play(1, "--time-limit", "1s"),
+                         {("comment", "duplicated", "wp_comments"), ("comment", "lost-update", "wp_posts"),
+                          ("post", "wrong-value", "wp_posts"), ("post", "lost-update", "wp_term_taxonomy"),
+                          ("post", "duplicated", "wp_posts"), ("tag", "duplicated", "wp_terms")})
+
+
+class Redmine(Races):
+    source = HERE / "real/redmine"
+
+    def test_four_requests_have_a_race_and_optimistic_locking_has_none(self):
+        self.assertEqual({request for request, _, _ in self.play(1, "--time-limit", "1s")},
+                         {"log-time", "user", "version", "watch"})
+
+
+if __name__ == "__main__":
+    test_main.main()
