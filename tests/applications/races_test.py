@@ -1,4 +1,7 @@
-"""`ordeal races`. Wallet needs PostgreSQL on this machine, and the others `real/with`. ORDEAL names the program."""
+"""`ordeal races`. ORDEAL names the program.
+
+Short and Long need PostgreSQL on this machine. Run Pods in `with k8s`, and the others in `real/with`.
+"""
 
 import glob
 import json
@@ -6,6 +9,7 @@ import os
 import shutil
 import subprocess
 
+import chart_test
 import test_main
 from footprints_test import HERE, Application
 from shop import ROOT, disagreements
@@ -87,6 +91,53 @@ class Long(Wallet):
     def test_the_lesson(self):
         done = self.ordeal("learn", "test", "19")
         self.assertEqual(done.returncode, 0, done.stdout)
+
+
+class Till(Races):
+    source = HERE / "till"
+
+    def play_mode(self, expected, mode, **commands):
+        (self.folder / "races").mkdir(exist_ok=True)
+        (self.folder / "races/system.yaml").write_text(json.dumps({
+            "version": 1, "name": "till", "entry": ["web"], "options": {"port": 8080},
+            "compose": {"path": "../compose.yaml", "profiles": [mode], "set": {"MODE": mode}},
+            "commands": {"write": 'curl -fsS "$URL" -d "$MARK"', **commands}}))
+        return self.play(expected, "--time-limit", "1s")
+
+    def test_sqlite_and_a_redis_that_holds_data(self):
+        self.assertEqual(self.play_mode(1, "counters", footprint={"cache/sold": 1}),
+                         {("write", "lost-update", "accounts"), ("write", "lost-update", "cache/sold")})
+
+    def test_a_cache_and_workers_that_sign_their_jobs_are_not_accused(self):
+        self.assertEqual(self.play_mode(0, "jobs"), set())
+        self.assertIn("cache/order:*, because that may be a cache", self.said)
+
+
+class Pods(Races):
+    source = LESSON / "start"
+
+    def test_the_wallet_behind_a_service(self):
+        def objects(name, port, replicas, container, **pod):
+            labels = {"app": name}
+            template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": name, **container}], **pod}}
+            return [{"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
+                     "spec": {"selector": labels, "ports": [{"port": port}]}},
+                    {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name},
+                     "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}}]
+        chart_test.setUpModule()
+        code = {name: (self.folder / name).read_text() for name in ("server.py", "wallet.py")}
+        web = {"image": "shop.local/shop:1", "command": ["python3", "-B", "/code/server.py", "db"],
+               "volumeMounts": [{"name": "code", "mountPath": "/code"}]}
+        manifests = [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "code"}, "data": code},
+                     *objects("db", 5432, 1, {"image": "shop.local/postgres:15"}),
+                     *objects("web", 8080, 2, web, volumes=[{"name": "code", "configMap": {"name": "code"}}])]
+        (self.folder / "wallet.yaml").write_text("\n---\n".join(map(json.dumps, manifests)))
+        commands = (self.folder / "system.yaml").read_text().partition("commands:")[2].partition("  read:")[0]
+        (self.folder / "races").mkdir()
+        (self.folder / "races/system.yaml").write_text(
+            "version: 1\nname: wallet\nmanifests: ../wallet.yaml\nentry: [web]\noptions: {port: 8080}\ncommands:" + commands)
+        found = self.play(1, "--image", chart_test.IMAGE, "--only", "sign-up * at INSERT*", "--only", "top-up lose*")
+        self.assertEqual(found, {("sign-up", "duplicated", "users"), ("top-up", "duplicated", "payments")})
 
 
 class Forms(Races):

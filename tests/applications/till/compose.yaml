@@ -8,5 +8,5 @@ services:
   cache:
     image: shop.local/redis:7
     command: [redis-server, --save, "", --requirepass, quince-3141, --dir, /data, --appendonly, "${KEEPS:-no}"]
-    profiles: [jobs, stores]
+    profiles: [jobs, stores, counters]
 volumes: {files: {}}

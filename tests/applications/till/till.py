@@ -4,6 +4,7 @@ status: a timer in memory marks an order as paid. delete: such a timer removes a
 balance: the balance and the row of the ledger are two transactions.
 stores: each order also goes to Redis, which a kill empties unless it is FIXED.
 jobs: it is correct. It has a cache, and workers that count their attempts and sign their jobs.
+counters: it reads and then writes a sum in SQLite, and one in Redis.
 migrate: it makes the tables, and ends. In the mode `migrated`, the till cannot start without them.
 """
 import contextlib
@@ -51,6 +52,11 @@ def store(name):
     if MODE == "delete":
         sql("insert into tokens values (?)", name)
         later("delete from tokens where name = ?", name)
+    if MODE == "counters":
+        [[balance]], sold = sql("select balance from accounts"), int(cache.get("sold") or 0)
+        time.sleep(0.2)
+        sql("update accounts set balance = ?", balance + 10)
+        cache.set("sold", sold + 1)
     if MODE == "stores":
         cache.rpush("orders", name)
     if MODE == "jobs":
