@@ -1,6 +1,7 @@
 #include "checkers/history_table.h"
 
 #include "checkers/dense_numbers.h"
+#include "checkers/search_near.h"
 #include "common/check.h"
 
 #include <fmt/format.h>
@@ -22,13 +23,11 @@ class SmallProcesses {
  public:
   explicit SmallProcesses(const std::vector<std::int64_t>& processes) : processes_(processes) {
     // Small numbers already, as nearly always.
-    std::int64_t largest = kNemesisProcess.value();
-    const bool small = std::ranges::all_of(processes, [&](std::int64_t process) {
-      largest = std::max(largest, process);
-      return process >= kNemesisProcess.value() && process < static_cast<std::int64_t>(processes.size());
-    });
-    count_ = static_cast<std::uint32_t>(largest + 1);
-    if (small) return;
+    std::uint64_t count = 0;  // The nemesis wraps around to 0, and other negative numbers become vast.
+    for (const std::int64_t process : processes)
+      count = std::max(count, static_cast<std::uint64_t>(process) + 1);
+    count_ = static_cast<std::uint32_t>(count);
+    if (count <= processes.size()) return;
     DenseNumbers known;
     numbers_.reserve(processes.size());
     for (const std::int64_t process : processes) {
@@ -54,6 +53,12 @@ class SmallProcesses {
 }  // namespace
 
 void HistoryTable::SomeNumbers::set(std::size_t position, std::uint64_t number) {
+  // Positions nearly always follow each other, and push_back is several times as fast as resize.
+  if (position == numbers.size()) {
+    numbers.push_back(number);
+    there.push_back(true);
+    return;
+  }
   numbers.resize(position + 1);
   there.resize(position + 1);
   numbers[position] = number;
@@ -171,8 +176,20 @@ Status HistoryTable::add(const Op& op) {
 }
 
 std::span<const HistoryTable::Member> HistoryTable::members_of(std::size_t i) const {
-  const auto first = std::partition_point(members_.begin(), members_.end(),
-                                          [i](const Member& member) { return member.position < i; });
+  if (members_.empty()) return {};
+  // Members are usually spread evenly, so each round of interpolation comes much closer.
+  constexpr int kRounds = 4;
+  const auto last_member = static_cast<std::int64_t>(members_.size() - 1);
+  const double per_event = static_cast<double>(last_member) / static_cast<double>(size());
+  std::int64_t guess = 0;
+  for (int round = 0; round < kRounds; ++round) {
+    const std::int64_t events = static_cast<std::int64_t>(i) - members_[guess].position;
+    guess = std::clamp<std::int64_t>(
+        guess + static_cast<std::int64_t>(static_cast<double>(events) * per_event), 0, last_member);
+  }
+  const auto first =
+      members_.begin() + static_cast<std::ptrdiff_t>(partition_point_near(
+                             members_, guess, [i](const Member& member) { return member.position < i; }));
   auto last = first;
   while (last != members_.end() && last->position == i) ++last;
   return {first, last};

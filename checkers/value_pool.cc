@@ -1,9 +1,10 @@
 #include "checkers/value_pool.h"
 
 #include "checkers/mix.h"
+#include "checkers/same_text.h"
 #include "common/check.h"
 
-#include <cstring>
+#include <bit>
 
 namespace ordeal {
 namespace {
@@ -12,20 +13,14 @@ constexpr std::uint64_t kNil = 0;
 constexpr std::uint64_t kFalse = 1;
 constexpr std::uint64_t kTrue = 2;
 
-std::uint64_t hash_text(std::string_view text) {
+inline std::uint64_t hash_text(std::string_view text) {
   std::uint64_t hash = text.size();
-  while (text.size() > 8) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, text.data(), 8);
-    hash = mix(hash ^ word);
-    text.remove_prefix(8);
-  }
-  std::uint64_t word = 0;
-  std::memcpy(&word, text.data(), text.size());
-  return mix(hash ^ word);
+  for (; text.size() >= 8; text.remove_prefix(8)) hash = mix(hash ^ load_word<std::uint64_t>(text.data()));
+  for (const char c : text) hash = std::rotl(hash, 8) ^ static_cast<unsigned char>(c);
+  return mix(hash);
 }
 
-std::uint64_t hash_pair(const std::pair<Cell, Cell>& pair) {
+inline std::uint64_t hash_pair(const std::pair<Cell, Cell>& pair) {
   return mix(mix(pair.first.bits) ^ pair.second.bits);
 }
 
@@ -37,21 +32,24 @@ std::uint32_t next_number(std::size_t size) {
 
 }  // namespace
 
-std::optional<Cell> ValuePool::inline_integer(std::int64_t number) {
+inline std::optional<Cell> ValuePool::inline_integer(std::int64_t number) {
   const auto bits = static_cast<std::uint64_t>(number) << kKindBits;
   if (static_cast<std::int64_t>(bits) >> kKindBits != number) return std::nullopt;
   return Cell{bits | kInteger};
 }
 
 Cell ValuePool::integer(std::int64_t number) {
-  const std::optional<Cell> cell = inline_integer(number);
-  return cell ? *cell : other(number);
+  if (const std::optional<Cell> cell = inline_integer(number)) return *cell;
+  return other(number);
 }
 
 Cell ValuePool::string(std::string_view text) {
+  const auto is_text = [&](std::uint32_t other) {
+    return same_text({text_.data() + string_end_[other], string_end_[other + 1] - string_end_[other]}, text);
+  };
   const std::uint32_t fresh = next_number(string_end_.size() - 1);
   const std::uint32_t number = string_index_.find_or_add(
-      hash_text(text), fresh, [&](std::uint32_t other) { return string_at(other) == text; },
+      hash_text(text), fresh, is_text,
       [&](std::uint32_t other) { return hash_text(other == fresh ? text : string_at(other)); });
   if (number == fresh) {
     text_ += text;

@@ -157,6 +157,16 @@ bool can_be_judged(const HistoryTable& history, std::string_view model) {
   return false;
 }
 
+/// The same as operations().size(), without the memory for them.
+std::size_t count_operations(const HistoryTable& history) {
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.process(i) != kNemesisProcess)
+      count += static_cast<std::size_t>(history.type(i) == OpType::kInvoke);
+  }
+  return count;
+}
+
 /// For who named no model, and whose history is of no register.
 void add_model_note(CheckReport& report) {
   if (report.transactions || report.verdict() != Verdict::kUnknown) return;
@@ -484,7 +494,7 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   static_cast<LoadedHistory&>(report) = *std::move(loaded);
   report.model = model_meant(options.model, report.format);
   report.operations =
-      report.transactions ? report.transactions->access_count() : report.history.operations().size();
+      report.transactions ? report.transactions->access_count() : count_operations(report.history);
   if (Status fit = check_fitness(report, options); !fit.ok()) return fit.error();
   const Clock::time_point read = Clock::now();
   const bool is_own = options.model == kOwnModel;

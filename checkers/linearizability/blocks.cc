@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "checkers/linearizability/block_order.h"
+#include "checkers/search_near.h"
 
 namespace ordeal {
 namespace {
@@ -185,11 +186,11 @@ class Decider {
       tops[i] = top;
     }
     for (std::uint32_t i = 0; i < blocks_.size(); ++i) {
-      const auto end = std::partition_point(blocks_.begin(), blocks_.end(), [&](const ValueBlock& block) {
-        return block.first < blocks_[i].last;
-      });
-      if (end == blocks_.begin()) continue;
-      const Top& before = tops[static_cast<std::size_t>(end - blocks_.begin()) - 1];
+      // Most blocks are short, so few others begin between their `first` and their `last`.
+      const std::size_t begun = partition_point_near(
+          blocks_, i, [last = blocks_[i].last](const ValueBlock& block) { return block.first < last; });
+      if (begun == 0) continue;
+      const Top& before = tops[begun - 1];
       const std::uint32_t other = before.best == i ? before.second : before.best;
       if (other == kNowhere || blocks_[other].last <= blocks_[i].first) continue;
       return join(chain_of(blocks_[i].head), chain_of(blocks_[other].head));

@@ -65,15 +65,21 @@ std::vector<Unchecked> gather_unchecked(const std::vector<Unchecked>& of_run,
 
 OutcomeCounts count_outcomes(const HistoryTable& history) {
   OutcomeCounts counts;
+  std::array<std::uint64_t, 4>
+      by_type{};  // A branch for each type would be mispredicted at every other event.
+  const auto count_of = [&by_type](OpType type) -> std::uint64_t& {
+    return by_type[static_cast<std::size_t>(type)];
+  };
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (history.process(i) == kNemesisProcess) continue;
-    if (history.type(i) == OpType::kInvoke) ++counts.invoked;
-    if (history.type(i) == OpType::kOk) ++counts.ok;
-    if (history.type(i) == OpType::kFail) ++counts.fail;
+    ++count_of(history.type(i));
     if (history.type(i) == OpType::kFail && history.pool().as_string(history.error(i)) == "mismatch")
       ++counts.mismatch;
-    if (history.type(i) == OpType::kInfo) ++counts.info;
   }
+  counts.invoked = count_of(OpType::kInvoke);
+  counts.ok = count_of(OpType::kOk);
+  counts.fail = count_of(OpType::kFail);
+  counts.info = count_of(OpType::kInfo);
   counts.open = counts.invoked - std::min(counts.invoked, counts.ok + counts.fail + counts.info);
   return counts;
 }

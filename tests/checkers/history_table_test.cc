@@ -4,6 +4,7 @@
 #include "checkers/cell_numbers.h"
 #include "checkers/formats/jsonl.h"
 #include "checkers/formats/jsonl_table.h"
+#include "checkers/search_near.h"
 #include "common/prng.h"
 #include "tests/checkers/fuzz_range.h"
 
@@ -150,6 +151,17 @@ TEST(HistoryTable, HasTheSameRulesAsTheVector) {
     }
   }
   EXPECT_GT(good, 1'000U);
+}
+
+TEST(PartitionPointNear, FindsThePointFromEveryGuess) {
+  std::vector<std::size_t> items;
+  while (items.size() < 70) {
+    items.push_back(items.size());
+    for (std::size_t point = 0; point <= items.size(); ++point) {
+      for (const std::size_t guess : items)
+        ASSERT_EQ(partition_point_near(items, guess, [&](std::size_t item) { return item < point; }), point);
+    }
+  }
 }
 
 TEST(CellNumbers, AreTheSameExactlyForEqualCells) {
