@@ -5,6 +5,7 @@
 #include <array>
 #include <charconv>
 #include <cstdint>
+#include <cstring>
 
 namespace ordeal {
 namespace {
@@ -31,6 +32,15 @@ std::uint32_t code_of(std::string_view sequence) {
   std::uint32_t code = at(sequence, 0) & (0xFFU >> (sequence.size() + 1));
   for (std::size_t i = 1; i < sequence.size(); ++i) code = code << 6 | (at(sequence, i) & 0x3FU);
   return code;
+}
+
+constexpr std::size_t kAsciiRun = 16;  ///< bytes that are tested at once
+
+bool begins_with_ascii_run(std::string_view text) {
+  if (text.size() < kAsciiRun) return false;
+  std::array<std::uint64_t, 2> words{};
+  std::memcpy(words.data(), text.data(), kAsciiRun);
+  return ((words[0] | words[1]) & 0x8080808080808080) == 0;
 }
 
 bool turns_direction(std::uint32_t code) {
@@ -62,7 +72,7 @@ std::size_t utf8_sequence(std::string_view text) {
 
 bool is_utf8(std::string_view text) {
   while (!text.empty()) {
-    const std::size_t length = utf8_sequence(text);
+    const std::size_t length = begins_with_ascii_run(text) ? kAsciiRun : utf8_sequence(text);
     if (length == 0) return false;
     text.remove_prefix(length);
   }

@@ -11,6 +11,8 @@
 #include "checkers/driver/misnamed_members.h"
 #include "checkers/driver/read_file.h"
 #include "checkers/formats/dbcop.h"
+#include "checkers/formats/edn.h"
+#include "checkers/formats/foreign_table.h"
 #include "checkers/formats/jsonl_table.h"
 #include "checkers/formats/loose_json.h"
 #include "checkers/formats/plume.h"
@@ -76,6 +78,7 @@ class HistoryLoader {
   /// To be called once, at the end of the text.
   Result<LoadedHistory> finish() && {
     if (Status begun = begun_ ? Status() : begin(true); !begun.ok()) return begun.error();
+    if (is_edn()) return finish_edn();
     if (Status parsed = parse(); !parsed.ok()) return malformed(parsed.error());
     return judge();
   }
@@ -130,6 +133,9 @@ class HistoryLoader {
     if (!known_) return !looks_like_dbcop(head_);
     return loaded_.format != HistoryFormat::kDbcop && loaded_.format != HistoryFormat::kCobra;
   }
+  [[nodiscard]] bool is_edn() const {
+    return loaded_.format == HistoryFormat::kEdn || loaded_.format == HistoryFormat::kEdnIndependent;
+  }
   /// Whether the text has one event on each line, and is read as it arrives.
   [[nodiscard]] bool by_line() const { return loaded_.format == HistoryFormat::kJsonl && !loose_; }
 
@@ -139,6 +145,8 @@ class HistoryLoader {
       return bytes_ > memory_max_ ? too_large() : plume_.feed(piece);
     }
     if (!by_line()) {
+      // A text that grows by doubling is copied again and again.
+      if (text_.empty()) text_.reserve(std::min(bytes_expected_, memory_max_ / memory_of_a_byte()));
       text_ += piece;
       return text_.size() * memory_of_a_byte() > memory_max_ ? too_large() : Status();
     }
@@ -187,7 +195,7 @@ class HistoryLoader {
     switch (loaded_.format) {
       case HistoryFormat::kEdn:
       case HistoryFormat::kEdnIndependent:
-        return 15;
+        return 2;  // if the columns are all that it needs; see finish_edn
       case HistoryFormat::kJsonl:
       case HistoryFormat::kJepsenJson:
       case HistoryFormat::kJepsenLog:
@@ -196,6 +204,26 @@ class HistoryLoader {
         return 1;
     }
   }
+
+  Result<LoadedHistory> finish_edn() {
+    const EdnValues values =
+        loaded_.format == HistoryFormat::kEdn ? EdnValues::kPlain : EdnValues::kIndependent;
+    Result<std::optional<ForeignTable>> read = parse_edn_table(text_, values, memory_max_);
+    if (!read.ok()) return malformed(read.error());
+    std::optional<ForeignTable>& ops = *read;
+    const bool is_complete = ops && !ops->needs_repairs();
+    if (!is_complete && text_.size() * kEdnMemoryPerByte > memory_max_) return too_large().error();
+    if (ops) free_text();
+    if (is_complete) {
+      loaded_.history = std::move(ops->table());
+    } else if (Status parsed = ops ? keep(std::move(*ops).repair()) : parse_text(); !parsed.ok()) {
+      return malformed(parsed.error());
+    }
+    return judge();
+  }
+
+  /// Assigning an empty string would keep the memory.
+  void free_text() { std::string().swap(text_); }
 
   Status parse() {
     // The last line of a log may be cut without looking so: "read 12" to "read 1".
@@ -220,7 +248,7 @@ class HistoryLoader {
     if (loaded_.format == HistoryFormat::kPlume) return keep(std::move(plume_).finish());
     if (has_bare_transactions(loaded_.format)) return keep(parse_transactions(text_, loaded_.format));
     Result<ParsedHistory> parsed = loose_ ? parse_loose_jsonl(text_) : parse_history(text_, loaded_.format);
-    text_ = {};  // The columns need its memory.
+    free_text();  // The columns need its memory.
     return keep(std::move(parsed));
   }
 
@@ -234,21 +262,10 @@ class HistoryLoader {
     if (!parsed.ok()) return parsed.error();
     loaded_.history.reserve(parsed->history.size());
     for (Op& op : parsed->history) {
-      if (Status added = add(op); !added.ok()) return added;
+      if (Status added = add_numbered(op, loaded_.history); !added.ok()) return added;
       op = Op();  // What long values take is not needed twice.
     }
     loaded_.notes = std::move(parsed->notes);
-    return {};
-  }
-
-  /// With the number that the file gives it, where that is not its position.
-  Status add(const Op& op) {
-    HistoryTable& history = loaded_.history;
-    const std::size_t position = history.size();
-    if (Status added = history.add(op); !added.ok()) return added;
-    const auto index = op.extra.find("source-index");
-    const std::int64_t* number = index != op.extra.end() ? index->second.as_int() : nullptr;
-    if (number != nullptr && *number >= 0) history.set_number(position, static_cast<std::uint64_t>(*number));
     return {};
   }
 

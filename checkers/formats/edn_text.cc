@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "checkers/formats/decimal.h"
+#include "checkers/formats/plain_cursor.h"
 #include "common/byte_text.h"
 #include "common/long_number.h"
 
@@ -20,7 +21,11 @@ bool is_digit(char c) {
 }
 /// Ends a number, symbol or keyword.
 bool is_delimiter(char c) {
-  return std::string_view(" \t\r\n\f,;\"()[]{}").find(c) != std::string_view::npos;
+  static constexpr ByteSet kDelimiters = bytes_of(" \t\r\n\f,;\"()[]{}");
+  return kDelimiters[static_cast<unsigned char>(c)];
+}
+bool is_edn_blank(char c) {
+  return c == ' ' || c == ',' || c == '\n' || c == '\t' || c == '\r' || c == '\f';
 }
 
 constexpr std::uint32_t kHighHalf = 0xd800;
@@ -36,6 +41,14 @@ std::string utf8(std::uint32_t code) {
   return out;
 }
 
+/// What most numbers are.
+bool is_plain_integer(std::string_view word, std::int64_t& out) {
+  const char* end = word.data() + word.size();
+  if (word[0] < '1' || word[0] > '9') return false;
+  const auto [stop, failure] = std::from_chars(word.data(), end, out);
+  return failure == std::errc() && stop == end;
+}
+
 /// A recursive descent. Every function that fails has set problem_; the callers stop at once.
 class Reader {
  public:
@@ -49,6 +62,14 @@ class Reader {
     if (!value) return std::nullopt;
     form.value = std::move(*value);
     return form;
+  }
+
+  /// Whether the shortcut has taken the next form.
+  bool offer(const EdnShortcut& shortcut) {
+    if (!skip_blank()) return false;
+    const std::size_t taken = shortcut(text_.substr(at_));
+    at_ += taken;
+    return taken > 0;
   }
 
   /// Steps into a vector or list, if that is what comes next; its closing bracket, else 0.
@@ -88,9 +109,9 @@ class Reader {
       const char c = peek();
       if (c == ';') {
         while (!at_end() && peek() != '\n') take();
-      } else if (std::string_view(" \t\r\n\f,").find(c) != std::string_view::npos) {
+      } else if (is_edn_blank(c)) {
         take();
-      } else if (text_.substr(at_, 2) == "#_") {
+      } else if (c == '#' && text_.substr(at_, 2) == "#_") {
         at_ += 2;
         discard();
       } else {
@@ -156,8 +177,9 @@ class Reader {
   std::optional<Value> read_list(char close) {
     take();
     Value::List list;
+    const std::string expected = {'\'', close, '\''};
     while (!leave(close)) {
-      std::optional<Value> item = read_nested(fmt::format("'{}'", close));
+      std::optional<Value> item = read_nested(expected);
       if (!item) return std::nullopt;
       list.push_back(std::move(*item));
     }
@@ -291,17 +313,17 @@ class Reader {
   }
 
   std::string read_word() {
-    std::string word;
-    while (!at_end() && !is_delimiter(peek())) word += take();
-    return word;
+    const std::size_t begin = at_;
+    while (!at_end() && !is_delimiter(peek())) ++at_;
+    return std::string(text_.substr(begin, at_ - begin));
   }
 
   std::optional<Value> read_token() {
-    const std::string word = read_word();
-    if (word == "nil") return Value();
-    if (word == "true") return true;
-    if (word == "false") return false;
-    if (word == ":") return fail("expected a name after ':'");
+    std::string word = read_word();
+    if (same_text(word, "nil")) return Value();
+    if (same_text(word, "true")) return true;
+    if (same_text(word, "false")) return false;
+    if (same_text(word, ":")) return fail("expected a name after ':'");
     const std::size_t sign = word[0] == '-' || word[0] == '+' ? 1 : 0;
     if (word.size() > sign && is_digit(word[sign])) return read_number(word);
     for (const char c : word) {
@@ -324,6 +346,7 @@ class Reader {
   }
 
   std::optional<Value> read_number(std::string_view word) {
+    if (std::int64_t plain = 0; is_plain_integer(word, plain)) return plain;
     const std::string whole(word);
     if (word[0] == '+') word.remove_prefix(1);
     if (word.find('/') != std::string_view::npos) return whole;
@@ -400,10 +423,16 @@ Result<std::vector<EdnForm>> parse_edn(std::string_view text) {
 }
 
 Status for_each_edn_item(std::string_view text, const std::function<Status(EdnForm)>& take) {
+  return for_each_edn_item(text, take, [](std::string_view) { return std::size_t{0}; });
+}
+
+Status for_each_edn_item(std::string_view text, const std::function<Status(EdnForm)>& take,
+                         const EdnShortcut& shortcut) {
   if (std::optional<Error> error = refuse_text(text)) return *error;
   Reader reader(text);
   const char close = reader.enter();
   while (close == 0 || !reader.leave(close)) {
+    if (reader.offer(shortcut)) continue;
     std::optional<EdnForm> form = reader.next();
     if (!form && close != 0 && !reader.failed()) reader.expect(close);
     if (reader.failed()) return reader.error();

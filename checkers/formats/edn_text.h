@@ -31,6 +31,13 @@ struct EdnForm {
 /// with its error if it has one.
 [[nodiscard]] Status for_each_edn_item(std::string_view text, const std::function<Status(EdnForm)>& take);
 
+/// Sees the text from the beginning of an item on. If it has dealt with the item, it returns its length, and
+/// otherwise 0. It must not take an item that has a newline, or lines would be counted wrongly.
+using EdnShortcut = std::function<std::size_t(std::string_view)>;
+/// The same, but `take` gets only the items that the shortcut leaves.
+[[nodiscard]] Status for_each_edn_item(std::string_view text, const std::function<Status(EdnForm)>& take,
+                                       const EdnShortcut& shortcut);
+
 /// The name under which a Value's map has a key. Strings that look like the printed form of another key, such
 /// as "1", are in quotes there, so that both can be in one map.
 [[nodiscard]] std::string edn_key_name(const Value& key);

@@ -39,10 +39,20 @@ bool tells_keys(const Op& op, const Value::List& pair) {
   return is_question(op) && pair.back().is_nil();
 }
 
+/// Lets a question about a History be asked of a table. Most are answered by the first few events.
+struct TableOps {
+  const HistoryTable& table;
+
+  [[nodiscard]] std::size_t size() const { return table.size(); }
+  Op operator[](std::size_t i) const { return table.op(i); }
+};
+
 /// Whether the values are [key value], as jepsen.independent has them. Answers may be anything.
-bool has_independent_keys(const History& history) {
+template <class Ops>
+bool has_independent_keys(const Ops& history) {
   bool told = false;
-  for (const Op& op : history) {
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
     if (op.process == kNemesisProcess) continue;
     if (!op.key.is_nil()) return false;
     if (op.value.is_nil() || op.type != OpType::kInvoke) continue;
@@ -56,7 +66,11 @@ bool has_independent_keys(const History& history) {
 /// A question without a value is about no key, and an answer about the one that was asked for, whether it
 /// repeats it or not.
 void split_values(History& history) {
-  std::map<ProcessId, Op> asked;
+  struct Question {
+    Value key;
+    Value value;
+  };
+  std::map<ProcessId, Question> asked;
   for (Op& op : history) {
     if (op.process == kNemesisProcess) continue;
     if (is_flat_cas(op)) {
@@ -67,10 +81,10 @@ void split_values(History& history) {
     if (op.type == OpType::kInvoke) {
       if (pair != nullptr) op.key = pair->front();
       if (pair != nullptr) op.value = Value(pair->back());
-      asked[op.process] = op;
+      asked[op.process] = {.key = op.key, .value = op.value};
       continue;
     }
-    const Op& question = asked[op.process];
+    const Question& question = asked[op.process];
     op.key = question.key;
     const bool repeats = pair != nullptr && pair->front() == op.key && op.value != question.value;
     if (repeats) op.value = Value(pair->back());
@@ -86,9 +100,11 @@ bool is_transaction(const Value& value) {
 }
 
 /// Whether there are answers of transactions alone, as in Elle's examples.
-bool has_no_invocations(const History& history) {
+template <class Ops>
+bool has_no_invocations(const Ops& history) {
   bool some = false;
-  for (const Op& op : history) {
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
     if (op.process == kNemesisProcess) continue;
     if (op.type == OpType::kInvoke || !is_transaction(op.value)) return false;
     some = true;
@@ -145,15 +161,22 @@ History with_invocations(History answers) {
   return out;
 }
 
+template <class Ops>
+bool has_only_transactions(const Ops& history) {
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    const Op& op = history[i];
+    if (op.process == kNemesisProcess || is_transaction(op.value)) continue;
+    if (!op.value.is_nil() || op.type == OpType::kInvoke) return false;
+  }
+  return true;
+}
+
 /// Some name transactions by what they are for. Whether any was named.
 bool name_transactions(History& history) {
-  const bool all = std::ranges::all_of(history, [](const Op& op) {
-    return op.process == kNemesisProcess || is_transaction(op.value) ||
-           (op.value.is_nil() && op.type != OpType::kInvoke);
-  });
+  if (!has_only_transactions(history)) return false;
   bool named = false;
   for (Op& op : history) {
-    if (!all || op.process == kNemesisProcess) continue;
+    if (op.process == kNemesisProcess) continue;
     named |= std::exchange(op.f, "txn") != "txn";
   }
   return named;
@@ -219,19 +242,38 @@ void ForeignOps::raise_times() {
   for (Op& op : parsed_.history) latest = op.time = std::max(op.time, latest);
 }
 
-/// An info that completes nothing begins something.
-void ForeignOps::follow_nemesis() {
-  std::map<std::string, std::size_t> open;  // how many, by f
-  for (Op& op : parsed_.history) {
-    if (op.process != kNemesisProcess) continue;
-    std::size_t& begun = open[op.f];
-    if (op.type == OpType::kInfo && begun == 0) op.type = OpType::kInvoke;
-    if (op.type == OpType::kInvoke) {
-      ++begun;
-    } else if (begun > 0) {
-      --begun;
-    }
+bool follow_fault(Op& op, std::map<std::string, std::size_t>& open) {
+  std::size_t& begun = open[op.f];
+  const bool begins = op.type == OpType::kInfo && begun == 0;
+  if (begins) op.type = OpType::kInvoke;
+  if (op.type == OpType::kInvoke) {
+    ++begun;
+  } else if (begun > 0) {
+    --begun;
   }
+  return begins;
+}
+
+void ForeignOps::follow_nemesis() {
+  std::map<std::string, std::size_t> open;
+  for (Op& op : parsed_.history) {
+    if (op.process == kNemesisProcess) follow_fault(op, open);
+  }
+}
+
+// It has one test for each repair of `settle` after follow_nemesis.
+bool may_rewrite_operations(const HistoryTable& table) {
+  const TableOps ops{table};
+  if (has_independent_keys(ops) || has_no_invocations(ops) || table.find_name("delete")) return true;
+  const std::optional<OpName> txn = table.find_name("txn");
+  bool other_names = !txn;
+  for (std::size_t i = 0; txn && i < table.size(); ++i) {
+    if (table.process(i) == kNemesisProcess) continue;
+    other_names = other_names || table.f(i) != *txn;
+    if (table.f(i) != *txn || table.type(i) == OpType::kOk) continue;
+    if (Op op = table.op(i); complete_reads(op)) return true;
+  }
+  return other_names && has_only_transactions(ops);
 }
 
 Result<ParsedHistory> ForeignOps::settle() && {

@@ -6,10 +6,13 @@
 
 #include "checkers/formats/jepsen_op.h"
 #include "checkers/formats/parsed_history.h"
+#include "checkers/history_table.h"
 #include "common/result.h"
 
 #include <cstddef>
+#include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace ordeal {
@@ -18,6 +21,7 @@ class ForeignOps {
  public:
   explicit ForeignOps(EdnValues values = EdnValues::kPlain) : values_(values) {}
 
+  void reserve(std::size_t events) { parsed_.history.reserve(events); }
   /// In the order of the file. The operation's own index is not looked at; `time` may be missing.
   void add(Op op, std::optional<Duration> time) {
     add({.op = std::move(op), .time = time, .indexed = false});
@@ -42,5 +46,13 @@ class ForeignOps {
   bool timed_ = true;      ///< all of them say when they were
   bool processes_ = true;  ///< and who did them
 };
+
+/// An info of the nemesis that completes nothing begins something, and becomes an invocation. Returns whether
+/// it did. `open`: how many faults are open, by f.
+bool follow_fault(Op& op, std::map<std::string, std::size_t>& open);
+
+/// False only if ForeignOps::settle leaves the operations of clients as they are, and adds no note. Requires:
+/// they are in the order of their times, have processes, and are read as EdnValues::kPlain.
+[[nodiscard]] bool may_rewrite_operations(const HistoryTable& table);
 
 }  // namespace ordeal

@@ -186,6 +186,17 @@ Result<JepsenOp> JepsenOps::read(Value::Map members) {
   return read;
 }
 
+bool JepsenOps::follow(ProcessId process, std::optional<std::int64_t> index) {
+  if (!processes_.value_or(true) || (index && last_index_ && *index <= *last_index_)) return false;
+  processes_ = true;
+  ++position_;
+  if (index) {
+    last_index_ = index;
+    last_process_ = process;
+  }
+  return true;
+}
+
 std::string quote_briefly(const Value& value) {
   std::string text = to_text(value);
   return text.size() > kValueShownMax ? "a long value" : text;

@@ -46,6 +46,9 @@ class JepsenOps {
   /// The error says which member is wrong and what was expected. An index may leave out numbers, but not go
   /// back, nor be there twice: then it is not the order in which things happened.
   [[nodiscard]] Result<JepsenOp> read(Value::Map members);
+  /// Counts an operation of a client that was read in another way. False: it may not follow the earlier ones,
+  /// and was not counted. Give it to `read` then.
+  [[nodiscard]] bool follow(ProcessId process, std::optional<std::int64_t> index);
 
  private:
   const JepsenSyntax syntax_;

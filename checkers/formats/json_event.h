@@ -13,4 +13,8 @@ namespace ordeal {
 /// `index` is what its index has to be.
 bool add_plain_event(std::string_view line, std::int64_t index, HistoryTable& table);
 
+/// Does the same for the first lines of a text, for as long as they are of the usual form and end with a
+/// newline. `index` is that of the first, and each line adds one. Returns how many bytes it took.
+std::size_t add_plain_lines(std::string_view text, std::int64_t index, HistoryTable& table);
+
 }  // namespace ordeal

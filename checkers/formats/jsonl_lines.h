@@ -21,6 +21,11 @@ class JsonlLines {
   /// dropped, and `notes` says so.
   Status finish(const std::function<Status(std::string_view)>& take, std::vector<std::string>& notes);
 
+  /// Whether the next byte begins a line that `feed` would take.
+  [[nodiscard]] bool awaits_line() const { return partial_.empty() && !failed_; }
+  /// Counts whole lines that the caller has read by itself. Requires: awaits_line().
+  void skip(std::size_t lines) { count_ += lines; }
+
   [[nodiscard]] std::size_t count() const { return count_; }
   /// Bytes of the beginning of a line whose newline has not come.
   [[nodiscard]] std::size_t partial_size() const { return partial_.size(); }

@@ -12,24 +12,47 @@ namespace ordeal {
 namespace {
 
 constexpr std::size_t kLinesMeasured = 4096;  ///< before memory for the rest is reserved
+/// For one call of add_plain_lines, which knows neither of reserving nor of the limit for a line.
+constexpr std::size_t kPlainBytesMax = std::size_t{1} << 16;
 
 }  // namespace
 
 Status JsonlTableReader::feed(std::string_view bytes) {
-  return lines_.feed(bytes, [this](std::string_view line) { return read_line(line); });
+  while (!bytes.empty()) {
+    if (lines_.awaits_line()) bytes.remove_prefix(read_plain_lines(bytes.substr(0, kPlainBytesMax)));
+    // The next line is incomplete, blank or not plain.
+    const std::size_t end = bytes.find('\n');
+    const std::string_view next = bytes.substr(0, end == std::string_view::npos ? end : end + 1);
+    bytes.remove_prefix(next.size());
+    Status fed = lines_.feed(next, [this](std::string_view line) { return read_line(line); });
+    if (!fed.ok()) return fed;
+    if (lines_.count() >= kLinesMeasured) reserve();
+  }
+  return {};
+}
+
+std::size_t JsonlTableReader::read_plain_lines(std::string_view bytes) {
+  const std::size_t first = parsed_.table.size();
+  const std::size_t taken = add_plain_lines(bytes, next_index_, parsed_.table);
+  bytes_read_ += taken;
+  lines_.skip(parsed_.table.size() - first);
+  for (std::size_t position = first; position < parsed_.table.size(); ++position) count_event(position);
+  return taken;
 }
 
 Status JsonlTableReader::read_line(std::string_view line) {
   bytes_read_ += line.size() + 1;
-  if (lines_.count() == kLinesMeasured) reserve();
-  const std::size_t position = parsed_.table.size();
   if (!add_plain_event(line, next_index_, parsed_.table)) {
     if (Status read = read_long_way(line); !read.ok()) return read;
   }
+  count_event(parsed_.table.size() - 1);
+  return {};
+}
+
+void JsonlTableReader::count_event(std::size_t position) {
   const auto index = static_cast<std::uint64_t>(next_index_);
   if (index != position) parsed_.table.set_number(position, index);
   if (next_index_ < INT64_MAX) ++next_index_;
-  return {};
 }
 
 Status JsonlTableReader::read_long_way(std::string_view line) {
@@ -47,9 +70,10 @@ Status JsonlTableReader::read_long_way(std::string_view line) {
 
 // Columns that grow by doubling would take up to twice the memory.
 void JsonlTableReader::reserve() {
-  if (bytes_expected_ <= bytes_read_) return;
-  const std::size_t line_bytes = bytes_read_ / lines_.count();
-  parsed_.table.reserve(bytes_expected_ / line_bytes + bytes_expected_ / line_bytes / 32);
+  const std::size_t expected = std::exchange(bytes_expected_, 0);  // so that this happens once
+  if (expected <= bytes_read_ || parsed_.table.empty()) return;
+  const std::size_t events = expected / (bytes_read_ / parsed_.table.size());
+  parsed_.table.reserve(events + events / 32);
 }
 
 Result<ParsedTable> JsonlTableReader::finish() && {

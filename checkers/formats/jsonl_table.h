@@ -32,8 +32,10 @@ class JsonlTableReader {
   [[nodiscard]] Result<ParsedTable> finish() &&;
 
  private:
+  std::size_t read_plain_lines(std::string_view bytes);
   Status read_line(std::string_view line);
   Status read_long_way(std::string_view line);
+  void count_event(std::size_t position);
   void reserve();
 
   ParsedTable parsed_;

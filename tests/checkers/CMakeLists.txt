@@ -66,7 +66,7 @@ ordeal_test(simple_checkers_test
   TIMEOUT ${twins_timeout} PLAIN)
 
 ordeal_test(history_table_test
-  SOURCES completion_test.cc history_table_test.cc
+  SOURCES completion_test.cc formats/plain_event_test.cc history_table_test.cc
   DEPS ordeal::checker_base ordeal::formats)
 
 ordeal_test(formats_test

@@ -54,13 +54,29 @@ namespace ordeal::fuzz {
   ORDEAL_CHECK(again->history == parsed->history);
 }
 
+/// The reader of columns says the same as the general one.
+[[maybe_unused]] void compare_edn_table(std::string_view text, EdnValues values,
+                                        const Result<ParsedHistory>& slow) {
+  Result<std::optional<ForeignTable>> read = parse_edn_table(text, values);
+  if (!read.ok()) return ORDEAL_CHECK(read.error().message == slow.error().message);
+  ForeignTable& ops = read->value();
+  const Result<ParsedHistory> fast =
+      ops.needs_repairs() ? std::move(ops).repair() : ParsedHistory{ops.table().to_history(), {}};
+  if (!fast.ok()) return ORDEAL_CHECK(fast.error().message == slow.error().message);
+  ORDEAL_CHECK(fast->history == slow->history);
+  ORDEAL_CHECK(fast->notes == slow->notes);
+}
+
 [[maybe_unused]] void fuzz_edn(std::string_view text) {
   const Result<ParsedHistory> parsed = parse_edn_history(text);
   use(parsed);
+  compare_edn_table(text, EdnValues::kPlain, parsed);
   print_and_read_back(parsed);
 }
 [[maybe_unused]] void fuzz_edn_independent(std::string_view text) {
-  use(parse_edn_history(text, EdnValues::kIndependent));
+  const Result<ParsedHistory> parsed = parse_edn_history(text, EdnValues::kIndependent);
+  use(parsed);
+  compare_edn_table(text, EdnValues::kIndependent, parsed);
 }
 [[maybe_unused]] void fuzz_jepsen_json(std::string_view text) {
   const Result<ParsedHistory> parsed = parse_jepsen_json(text);

@@ -551,8 +551,26 @@ TEST_F(CheckFile, CountsWhatReadingTakes) {
   std::string edn;
   for (int i = 0; i < 20'000; ++i) edn += "{:process 0, :type :invoke, :f :read, :value nil}\n";
   CheckOptions options;
-  options.limits.memory_bytes = 2 * edn.size();
+  options.limits.memory_bytes = 3 * edn.size() / 2;
   EXPECT_THAT(error_of(write("h.edn", edn), options), HasSubstr("Raise the memory limit"));
+}
+
+TEST_F(CheckFile, CountsMoreMemoryForEdnWithListsOrRepairs) {
+  const auto repeated = [](const std::string& members) {
+    std::string edn;
+    for (int i = 0; i < 5'000; ++i)
+      edn += "{:process 0, :type :invoke, " + members + "}\n{:process 0, :type :ok, " + members + "}\n";
+    return edn;
+  };
+  const auto load = [](const std::string& edn) {
+    return load_history(edn, {.format = {}, .memory_bytes = 3 * edn.size()});
+  };
+  EXPECT_TRUE(load(repeated(":f :write, :value 1")).ok());
+  for (const char* members : {":f :write, :value [1 2 3]", ":f :read, :value [1 nil]"}) {
+    const Result<LoadedHistory> loaded = load(repeated(members));
+    ASSERT_FALSE(loaded.ok()) << members;
+    EXPECT_THAT(loaded.error().message, ::testing::EndsWith("or split the history by key"));
+  }
 }
 
 TEST_F(CheckFile, SaysWhichFormatItTookTheTextFor) {

@@ -1,0 +1,67 @@
+#include "checkers/formats/plain_event.h"
+
+#include "checkers/same_text.h"
+
+namespace ordeal {
+namespace {
+
+Cell plain_cell(const PlainScalar& scalar, ValuePool& pool) {
+  if (scalar.kind == PlainScalar::Kind::kInteger) return pool.integer(scalar.number);
+  return scalar.kind == PlainScalar::Kind::kString ? pool.string(scalar.text) : Cell();
+}
+
+Cell plain_cell(const PlainValue& value, ValuePool& pool) {
+  const Cell first = plain_cell(value.scalars[0], pool);
+  if (value.size == 1) return first;
+  const Cell second = plain_cell(value.scalars[1], pool);
+  return pool.pair(first, value.size == 2 ? second : pool.pair(second, plain_cell(value.scalars[2], pool)));
+}
+
+}  // namespace
+
+std::optional<OpName> PlainEventWriter::name(std::string_view f) {
+  auto& [text, number] = names_[static_cast<unsigned char>(f.back()) % kRecent];
+  if (same_text(text, f)) return number;
+  const Result<OpName> found = table_.name(f);
+  if (!found.ok()) return std::nullopt;
+  text = f;
+  return number = *found;
+}
+
+Cell PlainEventWriter::key(const PlainValue& value) {
+  const PlainScalar& scalar = value.scalars[0];
+  if (value.size > 1 || scalar.kind != PlainScalar::Kind::kString || scalar.text.empty())
+    return plain_cell(value, table_.pool());
+  auto& [text, cell] = keys_[static_cast<unsigned char>(scalar.text.back()) % kRecent];
+  if (same_text(text, scalar.text)) return cell;
+  text = scalar.text;
+  return cell = table_.pool().string(text);
+}
+
+[[gnu::flatten]] bool PlainEventWriter::add(const PlainEvent& event) {
+  using enum PlainEvent::Member;
+  const std::optional<OpName> f = table_.size() < HistoryTable::kEventsMax ? name(event.f) : std::nullopt;
+  if (!f) return false;
+  table_.add(EventRow{.time = Duration(event.time),
+                      .process = ProcessId(event.process),
+                      .type = event.type,
+                      .f = *f,
+                      .key = event.has(kKey) ? key(event.key) : Cell(),
+                      .value = event.has(kValue) ? plain_cell(event.value, table_.pool()) : Cell(),
+                      .node = event.has(kNode) ? event.node : kNoNode});
+  if ((event.members & (kError | kIntended | kVersion | kSession | kAttempt | kSeen)) != 0)
+    add_rare_members(event);
+  return true;
+}
+
+void PlainEventWriter::add_rare_members(const PlainEvent& event) {
+  using enum PlainEvent::Member;
+  if (event.has(kError) && !event.error.empty()) table_.set_error(table_.pool().string(event.error));
+  if (event.has(kIntended)) table_.set_intended(Duration(event.intended));
+  if (event.has(kVersion)) table_.set_version(static_cast<std::uint64_t>(event.version));
+  if (event.has(kSession)) table_.set_session(static_cast<std::uint64_t>(event.session));
+  if (event.has(kAttempt)) table_.set_attempt(static_cast<std::uint64_t>(event.attempt));
+  if (event.has(kSeen)) table_.set_extra("seen", plain_cell(event.seen, table_.pool()));
+}
+
+}  // namespace ordeal
