@@ -177,19 +177,11 @@ Status HistoryTable::add(const Op& op) {
 
 std::span<const HistoryTable::Member> HistoryTable::members_of(std::size_t i) const {
   if (members_.empty()) return {};
-  // Members are usually spread evenly, so each round of interpolation comes much closer.
-  constexpr int kRounds = 4;
-  const auto last_member = static_cast<std::int64_t>(members_.size() - 1);
-  const double per_event = static_cast<double>(last_member) / static_cast<double>(size());
-  std::int64_t guess = 0;
-  for (int round = 0; round < kRounds; ++round) {
-    const std::int64_t events = static_cast<std::int64_t>(i) - members_[guess].position;
-    guess = std::clamp<std::int64_t>(
-        guess + static_cast<std::int64_t>(static_cast<double>(events) * per_event), 0, last_member);
-  }
-  const auto first =
-      members_.begin() + static_cast<std::ptrdiff_t>(partition_point_near(
-                             members_, guess, [i](const Member& member) { return member.position < i; }));
+  // Callers go through a history in order. The guess changes only the speed, so it may be of another table.
+  thread_local std::size_t last_found = 0;
+  last_found = partition_point_near(members_, std::min(last_found, members_.size() - 1),
+                                    [i](const Member& member) { return member.position < i; });
+  const auto first = members_.begin() + static_cast<std::ptrdiff_t>(last_found);
   auto last = first;
   while (last != members_.end() && last->position == i) ++last;
   return {first, last};

@@ -85,24 +85,25 @@ class RegisterClues {
   std::optional<std::string> question_;
 };
 
-/// Whether a single value is written, no read has an argument, and none finds a list or a map. RegisterClues
-/// then has no objection. This is faster, because it does not pair the events.
+/// Whether the first write is of a single value, no read has an argument, and none finds a list or a map.
+/// RegisterClues then has no objection. This is faster, because it does not pair the events.
 bool is_plain_register(const HistoryTable& history) {
   const std::optional<OpName> read = history.find_name("read");
   const std::optional<OpName> write = history.find_name("write");
   if (!read || !write) return false;
-  bool written = false;
   for (std::size_t i = 0; i < history.size(); ++i) {
     const Cell value = history.value(i);
     const bool invokes = history.type(i) == OpType::kInvoke;
-    if (!written && invokes && history.f(i) == *write && history.process(i) != kNemesisProcess)
-      written = shape_of(history, value) == Shape::kSingle;
-    // Without branches, which the processor could not predict.
-    const int unusual = int{history.f(i) == *read} & int{!value.is_nil()} &
-                        (int{invokes} | int{ValuePool::small_integer(value) == UINT64_MAX});
+    // One branch that is rarely taken. The processor could not predict one for each condition.
+    const int unusual = int{history.f(i) == *read} * int{!value.is_nil()} *
+                        (int{invokes} + int{ValuePool::small_integer(value) == UINT64_MAX});
     if (unusual != 0 && (invokes || shape_of(history, value) == Shape::kMany)) return false;
   }
-  return written;
+  for (std::size_t i = 0; i < history.size(); ++i) {
+    if (history.f(i) == *write && history.type(i) == OpType::kInvoke && history.process(i) != kNemesisProcess)
+      return shape_of(history, history.value(i)) == Shape::kSingle;
+  }
+  return false;
 }
 
 /// What is asked for, by name, and what reads find.

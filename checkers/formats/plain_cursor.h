@@ -62,7 +62,8 @@ class PlainCursor {
   bool text(std::string_view& out) {
     if (!take('"')) return false;
     const char* const begin = at_;
-    skip_all(kTextBytes);
+    while (take_text_bytes() == 8) {
+    }
     out = since(begin);
     return take('"');
   }
@@ -108,7 +109,7 @@ class PlainCursor {
   }
 
  private:
-  static constexpr ByteSet kTextBytes = printable_bytes_except("\"\\");
+  static constexpr std::uint64_t kEachByte = 0x0101010101010101;
   static constexpr std::size_t kDigitsMax = 19;  ///< that cannot overflow 64 bits
   static constexpr std::array<std::uint64_t, 9> kPowersOfTen = {
       1, 10, 100, 1'000, 10'000, 100'000, 1'000'000, 10'000'000, 100'000'000};
@@ -128,13 +129,28 @@ class PlainCursor {
     return left() == 0 ? 0 : load_little_endian(end_ - 8) >> (64 - 8 * left());
   }
 
+  /// How many bytes come before the first whose high bit is set. The sums and differences that set these bits
+  /// carry only out of a byte that they mark, so the bytes up to the first mark are exact.
+  static std::size_t count_before_high_bit(std::uint64_t marks) {
+    return static_cast<unsigned>(std::countr_zero(marks & 0x80 * kEachByte)) / 8;
+  }
+
+  /// Skips up to eight printable bytes other than a quote or a backslash, and returns how many.
+  std::size_t take_text_bytes() {
+    const std::uint64_t word = peek_word();
+    const std::uint64_t unprintable = word | (word - ' ' * kEachByte) | (word + kEachByte);
+    const std::uint64_t quotes = (word ^ '"' * kEachByte) - kEachByte;
+    const std::uint64_t backslashes = (word ^ '\\' * kEachByte) - kEachByte;
+    const std::size_t count = count_before_high_bit(unprintable | quotes | backslashes);
+    at_ += count;
+    return count;
+  }
+
   /// Converts up to eight digits at once.
   Digits take_digits() {
-    constexpr std::uint64_t kEachByte = 0x0101010101010101;
-    // A digit becomes its value. Any other byte becomes 10 or more, and then sets its high bit in `others`.
+    // A digit becomes its value. Any other byte becomes 10 or more, and then has or gets its high bit.
     std::uint64_t word = peek_word() ^ '0' * kEachByte;
-    const std::uint64_t others = (word | (word + (0x80 - 10) * kEachByte)) & 0x80 * kEachByte;
-    const std::size_t count = static_cast<unsigned>(std::countr_zero(others)) / 8;
+    const std::size_t count = count_before_high_bit(word | (word + (0x80 - 10) * kEachByte));
     if (count == 0) return {};
     at_ += count;
     // The shift drops what follows the digits, and adds leading zeros. Each product then joins neighbours,

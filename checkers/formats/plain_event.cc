@@ -40,7 +40,9 @@ Cell PlainEventWriter::key(const PlainValue& value) {
 
 [[gnu::flatten]] bool PlainEventWriter::add(const PlainEvent& event) {
   using enum PlainEvent::Member;
-  const std::optional<OpName> f = table_.size() < HistoryTable::kEventsMax ? name(event.f) : std::nullopt;
+  // Copying the view as a whole would stall, because the parser has just stored its halves.
+  const std::optional<OpName> f =
+      table_.size() < HistoryTable::kEventsMax ? name({event.f.data(), event.f.size()}) : std::nullopt;
   if (!f) return false;
   table_.add(EventRow{.time = Duration(event.time),
                       .process = ProcessId(event.process),
