@@ -101,7 +101,7 @@ class RoundTable {
     count_exits();
     for (const Finding& finding : decision.findings) {
       if (finding.verdict != Verdict::kInvalid) continue;
-      for (const TimedAnomaly& anomaly : time_anomalies(facts_, finding)) assign(anomaly);
+      for (const TimedAnomaly& each : time_anomalies(facts_, finding)) assign(each);
     }
     for (const TimedAnomaly& each : time_races(history_, /*are_violations=*/false)) assign(each);
     return std::move(rounds_);
