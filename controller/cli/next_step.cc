@@ -33,7 +33,7 @@ std::string step_after_violation(const campaign::CampaignOptions& run, const cam
         "run's folder");
   std::string text =
       next_line("fix it and run this again. Or accept it, with this under `known:` in system.yaml");
-  for (const std::string& entry : report::known_entries(failed.front()))
+  for (const std::string& entry : report::known_entries(result.verdict, failed.front()))
     text += "  " + terminal_text(entry, entry.size()) + "\n";
   return text;
 }

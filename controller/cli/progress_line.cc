@@ -23,6 +23,9 @@ std::string phase_text(const RunProgress& progress, Duration time_limit) {
   if (progress.left && progress.elapsed + *progress.left < time_limit - seconds(1))
     return fmt::format("load {:.0f}s, about {} left", progress.elapsed.seconds(),
                        report::time_left_words(*progress.left));
+  // A round that has begun is played to its end.
+  if (progress.phase == RunPhase::kLoad && progress.elapsed > time_limit + seconds(1))
+    return fmt::format("load {:.0f}s", progress.elapsed.seconds());
   if (progress.phase == RunPhase::kLoad)
     return fmt::format("load {:.0f}s of {:.0f}s", progress.elapsed.seconds(), time_limit.seconds());
   std::string text = fmt::format("{} {:.0f}s", to_text(progress.phase), progress.in_phase.seconds());

@@ -155,10 +155,6 @@ Status check_place(const MadePlan& made, const RunCommandOptions& run,
       fmt::format("{}: {} {}{}", place.empty() ? "plan" : place, problem->path, problem->message, advice));
 }
 
-int refuse_run(const Error& error) {
-  return exit_with("run", error, Stage::kBeforeRun);
-}
-
 /// Says on standard error what went wrong.
 int failed(const Error& error) {
   return exit_with("run", error, Stage::kRun);
@@ -363,7 +359,10 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
 }
 
 /// Returns the exit code that outranks those of the other runs.
-int run_command(RunCommandOptions options) {
+int run_command(RunCommandOptions options, const char* command) {
+  const auto refuse_run = [command](const Error& error) {
+    return exit_with(command, error, Stage::kBeforeRun);
+  };
   if (Status taken = take_seeds(options); !taken.ok()) return refuse_run(taken.error());
   if (Status fit = check_parallel_flags(options.parallel); !fit.ok()) return refuse_run(fit.error());
   const Result<Where> where = find_where(options);
@@ -435,7 +434,7 @@ void add_run_command(CLI::App& app, const std::vector<std::string>& argv, std::f
   add_plan_word(command);
   command.callback([options, &command, &chosen] {
     take_plan_word(command, options->plan);
-    chosen = [options] { return run_command(*options); };
+    chosen = [options] { return run_command(*options, "run"); };
   });
 }
 
@@ -471,7 +470,7 @@ void add_races_command(CLI::App& app, const std::vector<std::string>& argv, std:
   add_kubernetes_options(command, options->places);
   add_secret_option(command, options->places);
   command.footer("See docs/guides/races.md.\n" + command.get_footer());
-  command.callback([options, &chosen] { chosen = [options] { return run_command(*options); }; });
+  command.callback([options, &chosen] { chosen = [options] { return run_command(*options, "races"); }; });
 }
 
 }  // namespace ordeal::cli

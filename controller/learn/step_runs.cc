@@ -89,7 +89,8 @@ StepResult run_real(const RunsStep& step, campaign::CampaignOptions options, boo
     if (invalid && seeks_bug) return passed(run->verdict.headline.text);
     const std::optional<StepResult> flaw = find_flaw(step, *run);
     if (!invalid && (flaw ? ++inconclusive <= kSpareRuns : ++valid < step.runs)) continue;
-    if (!flaw && !seeks_bug) return passed(fmt::format("{} runs are valid.", step.runs));
+    if (!flaw && !seeks_bug)
+      return passed(step.runs == 1 ? "The run is valid." : fmt::format("{} runs are valid.", step.runs));
     StepResult result =
         flaw.value_or(failed("missed", fmt::format("The bug did not appear in {} runs.", step.runs)));
     if (seeks_bug) result.evidence = print_plan(options.plan);
@@ -109,7 +110,7 @@ Result<StepResult> run_step(const RunsStep& step, const StepContext& context) {
   if (step.plan.may_change.empty()) {
     const Result<std::string> text = os::read_file(system.scratch / step.plan.file, 1 << 20);
     if (!text.ok()) return cannot_run(text.error().message);
-    if (const auto plan = parse_plan(*text, step.plan.file); !plan.ok())
+    if (const auto plan = parse_plan_for(*text, step.plan.file, system.scratch.string()); !plan.ok())
       return cannot_run(plan.error().message);
     wanted.text = *text;
   } else {

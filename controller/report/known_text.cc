@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
@@ -52,11 +53,14 @@ std::string known_reasons(const RoundResult& round) {
   return fmt::to_string(fmt::join(reasons, "; "));
 }
 
-std::vector<std::string> known_entries(const RoundResult& round) {
+std::vector<std::string> known_entries(const VerdictRecord& verdict, const RoundResult& round) {
+  // One race shows in many rounds of its request.
+  const bool is_race = std::ranges::count(verdict.findings, kRaces, &Finding::checker) > 0;
+  const std::string name = is_race ? round.name.substr(0, round.name.find(' ')) + " *" : round.name;
   std::set<std::string> entries;
   for (const RoundAnomaly& anomaly : round.anomalies) {
     if (anomaly.known.empty() && anomaly.code != kDiffers)
-      entries.insert(fmt::format("- {{round: {}, symptom: {}, reason: WHY}}", quoted_yaml(round.name),
+      entries.insert(fmt::format("- {{round: {}, symptom: {}, reason: WHY}}", quoted_yaml(name),
                                  quoted_yaml(symptom_of(anomaly.code))));
   }
   return {entries.begin(), entries.end()};

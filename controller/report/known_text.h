@@ -16,7 +16,7 @@ namespace ordeal::report {
 /// The reasons for which the round's symptoms are accepted.
 [[nodiscard]] std::string known_reasons(const RoundResult& round);
 /// The items for `known` that would accept the round's other symptoms, as YAML.
-[[nodiscard]] std::vector<std::string> known_entries(const RoundResult& round);
+[[nodiscard]] std::vector<std::string> known_entries(const VerdictRecord& verdict, const RoundResult& round);
 /// "round 3" or "rounds 1, 3".
 [[nodiscard]] std::string round_list_words(const std::vector<std::uint32_t>& numbers);
 

@@ -64,8 +64,9 @@ std::string failed_rounds_html(const ReportFacts& facts) {
     html += fmt::format(
         R"(<p class="repeat"><span>Play round {} alone</span><code data-testid="only">{}</code></p>)",
         round.number, escape_html(command));
-    for (const std::string& entry :
-         facts.input.info.system_folder.empty() ? std::vector<std::string>() : known_entries(round))
+    for (const std::string& entry : facts.input.info.system_folder.empty()
+                                        ? std::vector<std::string>()
+                                        : known_entries(facts.verdict, round))
       html += fmt::format(
           R"(<p class="repeat"><span>or accept it under <code>known</code></span><code>{}</code></p>)",
           escape_html(entry));

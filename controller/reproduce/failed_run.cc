@@ -5,6 +5,7 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/headline/situation.h"
+#include "controller/run/command_terms.h"
 #include "controller/store/store.h"
 
 #include <fmt/format.h>
@@ -62,6 +63,10 @@ Result<FailedRun> read_failed_run(std::filesystem::path path) {
     return invalid_argument(
         fmt::format("{} has no {} that this Ordeal can read. Name a run of `ordeal run` or `ordeal search`",
                     path.string(), report::file_names::kPlanExecuted));
+  if (plays_races(*plan))
+    return invalid_argument(
+        "a run of races cannot be shrunk or exported. Its report has the two requests of each finding, their "
+        "calls, and the command that repeats it");
   Result<LoadedHistory> loaded =
       load_history_file(run.directory / report::file_names::kHistory,
                         {.format = "jsonl", .memory_bytes = UINT64_MAX, .check_names = false});

@@ -231,6 +231,11 @@ std::string print_without_commands(Value system) {
     for (const char* name : {"prepare", "setup", "write", "read", "test", "check"}) {
       if (all.contains(name)) (*commands)[name] = without_command(all.at(name));
     }
+    if (const Value::Map* requests = all.contains("requests") ? all.at("requests").as_map() : nullptr) {
+      Value::Map blanks;
+      for (const auto& [name, command] : *requests) blanks[name] = without_command(command);
+      (*commands)["requests"] = std::move(blanks);
+    }
     for (const char* name : {"footprint", "values", "ignore", "atomic"}) {
       if (all.contains(name)) (*commands)[name] = all.at(name);
     }

@@ -113,7 +113,8 @@ std::string finding_text(const Finding& finding) {
   if (!finding.why.empty()) out += " - " + (is_list ? finding.why : on_one_line(finding.why));
   out += '\n';
   const std::vector<std::string> hints = detail_texts(finding.details, "hints");
-  const bool is_outage = finding.checker == "availability" || finding.details.find("hints") != nullptr;
+  const bool is_outage = finding.checker == "availability" || finding.checker == "races" ||
+                         finding.details.find("hints") != nullptr;
   for (std::size_t i = 0; i < finding.witnesses.size(); ++i)
     out += witness_text(finding.witnesses[i], /*told=*/i == 0, is_outage);
   for (const std::string& event : detail_texts(finding.details, "events"))

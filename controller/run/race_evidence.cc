@@ -27,10 +27,10 @@ RowFacts facts_of(const StoreChange& change) {
     for (const auto& [column, values] : table.values) {
       facts[{Aspect::kValues, name, column}] = values;
       // The next number of an invoice is another one in each play, but no two rows may share it.
-      const auto is_number = [](const std::string& text) {
-        return to_number<std::int64_t>(text).has_value();
+      const auto has_number = [](const std::string& text) {
+        return text.find_first_of("0123456789") != std::string::npos;
       };
-      if (values.size() > 1 && std::ranges::all_of(values, is_number))
+      if (values.size() > 1 && std::ranges::all_of(values, has_number))
         facts[{Aspect::kDistinct, name, column}] = {
             std::to_string(std::set(values.begin(), values.end()).size())};
     }
@@ -93,7 +93,25 @@ bool is_beyond(const RowFact& fact, const FactValues& found, const FactValues& o
 bool shows_wrong_retry(const RaceDifference& difference, const RowFacts& right) {
   if (difference.fact.aspect == Aspect::kAdded) return adds_marks(right, difference.fact.table);
   const auto [found, usual] = std::pair(amount_of(difference.found), amount_of(difference.right));
-  return difference.fact.aspect == Aspect::kChanges && found && usual && *found == *usual * 2;
+  if (difference.fact.aspect != Aspect::kChanges || !found || !usual || *found != *usual * 2) return false;
+  // If the write has rows with marks, those tell whether it was doubled. A step of one may count attempts.
+  return *usual != 1 ||
+         std::ranges::none_of(right, [&](const auto& each) { return adds_marks(right, each.first.table); });
+}
+
+/// Those in which a value has come again in another play. Their values may also be equal by chance.
+std::set<RowFact> columns_with_repeats(const std::vector<RowFacts>& plays) {
+  std::map<RowFact, std::set<std::string>> seen;
+  std::set<RowFact> repeating;
+  for (const RowFacts& facts : plays) {
+    for (const auto& [fact, values] : facts) {
+      if (fact.aspect != Aspect::kValues) continue;
+      for (const std::string& value : std::set(values.begin(), values.end())) {
+        if (!seen[fact].insert(value).second) repeating.insert(fact);
+      }
+    }
+  }
+  return repeating;
 }
 
 }  // namespace
@@ -139,18 +157,22 @@ void RaceEvidence::learn() {
   // What changes only in the first may be the late work of an earlier request.
   if (const auto idle = samples(Senders::kNobody, Timing::kInTurn); idle.size() > 1)
     varying_ = unequal_facts(facts(idle.back()), {});
+  std::vector<Facts> all;
   for (const Senders senders : {Senders::kOne, Senders::kSameMark, Senders::kTwoMarks}) {
     for (const Timing order : kOrders) {
       const std::vector<std::size_t> group = samples(senders, order);
       for (const std::size_t play : group) {
         for (const auto& table : plays_[play].reading.change) touched_.insert(table.first);
         const Facts first = facts(group.front());
-        const Facts own = facts(play);
+        const Facts& own = all.emplace_back(facts(play));
         // The members of an object may be named by ids, as those of a list of permissions are.
         for (const RowFact& fact : unequal_facts(first, own))
           varying_.insert(first.contains(fact) == own.contains(fact) ? fact : of_whole_object(fact));
       }
     }
+  }
+  for (const RowFact& fact : columns_with_repeats(all)) {
+    if (varying_.contains(fact)) varying_.insert({Aspect::kDistinct, fact.table, fact.column});
   }
   for (std::size_t i = 0; i < plays_.size(); ++i) differences_[i] = differences(plays_[i]);
 }
@@ -161,6 +183,19 @@ std::set<std::string> RaceEvidence::uneven_tables() const {
     if (counts_rows(fact) && touched_.contains(fact.table)) tables.insert(fact.table);
   }
   return tables;
+}
+
+std::set<std::string> RaceEvidence::uneven_columns() const {
+  const std::set<std::string> uneven = uneven_tables();
+  std::set<std::string> columns;
+  for (const std::size_t play : samples(Senders::kOne, Timing::kInTurn)) {
+    for (const auto& [fact, values] : facts_of(plays_[play].reading.change)) {
+      if (fact.aspect == Aspect::kChanges && varies(fact) && amount_of(values) &&
+          !uneven.contains(fact.table))
+        columns.insert(fact.table + "." + fact.column);
+    }
+  }
+  return columns;
 }
 
 bool RaceEvidence::varies(const RowFact& fact) const {

@@ -55,6 +55,8 @@ class RaceEvidence {
   [[nodiscard]] std::set<std::string> tables() const;
   /// Those that the request changes, but not always by the same number of rows.
   [[nodiscard]] std::set<std::string> uneven_tables() const;
+  /// As TABLE.COLUMN: the numbers that it changes, but not always by the same step.
+  [[nodiscard]] std::set<std::string> uneven_columns() const;
 
   /// Of a trial, from the allowed outcome that is nearest to it. The one that tells most comes first.
   [[nodiscard]] std::vector<RaceDifference> differences(const RacePlay& play) const;

@@ -233,20 +233,23 @@ void RaceSchedule::add_trials(RunOutput& output) {
   if (const std::string why = evidence().why_untestable(); !why.empty())
     return output.notes.push_back(fmt::format("{}: cannot be tested", request));
   const std::vector<DatabaseCall> calls = usual_calls(evidence());
+  // The request does write. If no call seems to, any of them may run a stored function.
+  const auto may_write = [is_hidden = std::ranges::none_of(calls, &DatabaseCall::may_write)](
+                             const DatabaseCall& call) { return call.may_write || is_hidden; };
   std::deque<RacePlay> races;
   for (const Senders senders : kPairs) add_trial({"", "", senders, Timing::kAtOnce}, "once", races);
   for (const DatabaseCall& call : calls) {
     for (const Senders senders : kPairs)
       add_trial({"", "", senders, Timing::kHeld, false, call}, call_name(call.text),
-                call.may_write ? races : reads_);
-    if (call.may_write)
+                may_write(call) ? races : reads_);
+    if (may_write(call))
       add_trial({"", "", Senders::kOne, Timing::kLostReply, false, call}, call_name(call.text),
                 lost_replies_);
   }
   races_.insert(races_.begin(), races.begin(), races.end());
   output.notes.push_back(
       fmt::format("{}: {} to a database, of which {} may write. It changes {}", request,
-                  plural(calls.size(), "call"), std::ranges::count(calls, true, &DatabaseCall::may_write),
+                  plural(calls.size(), "call"), std::ranges::count_if(calls, may_write),
                   terminal_text(fmt::to_string(fmt::join(evidence().tables(), ", ")), 300)));
 }
 

@@ -5,6 +5,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/encode.h"
+#include "controller/run/command_terms.h"
 #include "controller/search/fault_roles.h"
 #include "nemesis/faults/traits.h"
 
@@ -221,6 +222,10 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   for (const campaign::PlanOptions& variant : variants) {
     Result<campaign::MadePlan> made = campaign::make_plan(variant);
     if (!made.ok()) return made.error();
+    if (plays_races(made->plan))
+      return invalid_argument(
+          "the search needs a load, and `requests` give none. Add `write` under `commands`, or run `ordeal "
+          "races`");
     fit_load(variant, made->plan);
     made->plan = Job{0, true, made->plan, {}}.plan();
     made->plan.stop_at_violation = true;

@@ -135,6 +135,7 @@ void name_unchecked(const std::string& request, const RaceEvidence& evidence, Fi
     if (play.is_sample) calls = std::max(calls, play.calls.size());
   }
   leave(evidence.uneven_tables(), "the number of rows varies also without a race");
+  leave(evidence.uneven_columns(), "the amount varies also without a race. A `check` can test it");
   leave(caches, "that may be a cache. If it is data, name it in `footprint`");
   if (calls == 0)
     builder.leave_unchecked(
@@ -206,9 +207,11 @@ void judge_races(const RoundFacts& facts, Decision& decision) {
   builder.count("trials", trials);
   if (trials == 0 && decision.vacuous.empty())
     decision.vacuous.emplace_back("request-untested", "no trial was played");
-  Finding finding = std::move(builder).finish(
-      fmt::format("{} of {} left what the same requests leave in turn", plural(trials, "trial"),
-                  plural(races.requests.size(), "request")));
+  const auto tested = std::ranges::count_if(
+      races.requests, [](const auto& each) { return each.second.why_untestable().empty(); });
+  Finding finding =
+      std::move(builder).finish(fmt::format("{} of {} left what the same requests leave in turn",
+                                            plural(trials, "trial"), plural(tested, "request")));
   if (violations > 0)
     finding.why = fmt::format("{} in {}", plural(violations, "finding"), plural(trials, "trial"));
   if (trials > 0 || races.is_damaged) return decision.findings.push_back(std::move(finding));

@@ -24,7 +24,7 @@ steps:
 
   - title: Credit each payment once
     points: 3
-    runs: {plan: top-up.yaml, files: [wallet.py], is: valid, runs: 1}
+    runs: {plan: top-up.yaml, files: [wallet.py], set: {references: unique}, is: valid, runs: 1}
     hints:
       - After a lost reply to COMMIT, the code cannot know whether the transaction took effect. What can the next attempt look up?
       - Make the reference unique, and change the balance only if the insert added a row.

@@ -29,8 +29,9 @@ class Races(Application):
             return None
         self.assertEqual(disagreements(self.folder / "store"), [], done.stdout)
         checks = json.loads(self.stored("verdict.json"))["findings"]
-        found = [each for check in checks if check["checker"] == "races" for each in check["details"]["races"]]
-        return {(each["round"].split()[0], each["code"], each["table"]) for each in found if each["code"] != "differs"}
+        return {(each["round"].split()[0], each["code"], each["table"])
+                for check in checks if check["checker"] == "races"
+                for each in check["details"]["races"] if each["code"] != "differs"}
 
 
 class Wallet(Races):
@@ -38,8 +39,8 @@ class Wallet(Races):
     system = "."
 
     def setUp(self):
-        has_driver = subprocess.run(["/usr/bin/python3", "-c", "import psycopg2"], capture_output=True).returncode == 0
-        if not has_driver or not glob.glob("/usr/lib/postgresql/*/bin/postgres"):
+        driver = subprocess.run(["/usr/bin/python3", "-c", "import psycopg2"], capture_output=True)
+        if driver.returncode != 0 or not glob.glob("/usr/lib/postgresql/*/bin/postgres"):
             self.skipTest("PostgreSQL or python3-psycopg2 is missing")
         super().setUp()
         os.chmod(self.folder.parent, 0o755)
@@ -52,17 +53,24 @@ class Wallet(Races):
 
 class Short(Wallet):
     def test_a_race_is_found_and_drawn_beside_a_known_retry(self):
-        self.edit("commands:", "known: [{round: top-up *, symptom: duplicate, reason: <i>later</i>}]\ncommands:")
-        found = self.play(1, "--only", "sign-up double-click at INSERT*", "--only", "top-up lose-reply at COMMIT")
+        self.edit("commands:",
+                  "known: [{round: top-up *, symptom: duplicate, reason: <i>later</i>}]\ncommands:")
+        found = self.play(1, "--only", "sign-up double-click at INSERT*",
+                          "--only", "top-up lose-reply at COMMIT")
         self.assertEqual(found, {("sign-up", "duplicated", "users"), ("top-up", "duplicated", "payments")})
         self.assertIn("2 failed (1 known)", self.said)
         page = self.stored("report.html")
         self.assertRegex(page, "SELECT . FROM users.*Held:.*INSERT INTO users.*COMMIT.*Released:")
         self.assertNotIn("<i>later", page)
+        self.assertIn('- {round: "sign-up *", symptom: "duplicate"', self.said)
+        refused = self.ordeal("export", "store/latest")
+        self.assertEqual(refused.returncode, 254, refused.stdout)
+        self.assertIn("cannot be shrunk or exported", " ".join(refused.stdout.split()))
 
     def test_bad_requests_are_refused_before_the_start(self):
         self.play(254, "--only", "sing-up *")
         self.assertIn("Did you mean 'sign-up'?", self.said)
+        self.assertEqual(self.ordeal("search", "--system", ".").returncode, 254)
         self.edit("    top-up:", "    Top Up:")
         self.play(254)
         self.assertIn("needs another name", self.said)
@@ -81,15 +89,35 @@ class Long(Wallet):
     growing: echo >> count; for n in $(seq "$(wc -l < count)"); do curl -fsS "$URL/top-up" -d "$MARK$n"; done
 """)
         self.assertEqual(self.play(2, "--skip", "top-up *"), set())
-        for words in "`once`, because it cannot be repeated", "`nothing`, because it changes nothing", "never the same":
+        for words in ("`once`, because it cannot be repeated", "`nothing`, because it changes nothing",
+                      "never the same"):
             self.assertIn(words, self.said)
 
     def test_a_name_that_matches_no_round_proves_nothing(self):
         self.play(2, "--only", "sign-up double-click at INSERT user")
         self.assertIn("Did you mean 'sign-up double-click at INSERT users'?", self.said)
 
+    def test_a_stored_function_may_write(self):
+        wallet = self.folder / "wallet.py"
+        wallet.write_text(wallet.read_text() + """
+TABLES += "CREATE FUNCTION pay(text) RETURNS void LANGUAGE sql "
+TABLES += "AS 'INSERT INTO payments VALUES (DEFAULT, $1, 0)'"
+
+
+def top_up(connect, reference):
+    with connect() as db:
+        db.autocommit = True
+        try:
+            db.cursor().execute("SELECT pay(%s)", [reference])
+        except psycopg2.OperationalError:
+            return top_up(connect, reference)
+    return True
+""")
+        self.assertEqual(self.play(1, "--only", "top-up lose-reply *"),
+                         {("top-up", "duplicated", "payments")})
+
     def test_the_lesson(self):
-        done = self.ordeal("learn", "test", "19")
+        done = self.ordeal("learn", "test", "--only", "19")
         self.assertEqual(done.returncode, 0, done.stdout)
 
 
@@ -119,11 +147,13 @@ class Pods(Races):
     def test_the_wallet_behind_a_service(self):
         def objects(name, port, replicas, container, **pod):
             labels = {"app": name}
-            template = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": name, **container}], **pod}}
+            template = {"metadata": {"labels": labels},
+                        "spec": {"containers": [{"name": name, **container}], **pod}}
             return [{"apiVersion": "v1", "kind": "Service", "metadata": {"name": name},
                      "spec": {"selector": labels, "ports": [{"port": port}]}},
                     {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name},
-                     "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}}]
+                     "spec": {"replicas": replicas, "selector": {"matchLabels": labels},
+                              "template": template}}]
         chart_test.setUpModule()
         code = {name: (self.folder / name).read_text() for name in ("server.py", "wallet.py")}
         web = {"image": "shop.local/shop:1", "command": ["python3", "-B", "/code/server.py", "db"],
@@ -135,8 +165,10 @@ class Pods(Races):
         commands = (self.folder / "system.yaml").read_text().partition("commands:")[2].partition("  read:")[0]
         (self.folder / "races").mkdir()
         (self.folder / "races/system.yaml").write_text(
-            "version: 1\nname: wallet\nmanifests: ../wallet.yaml\nentry: [web]\noptions: {port: 8080}\ncommands:" + commands)
-        found = self.play(1, "--image", chart_test.IMAGE, "--only", "sign-up * at INSERT*", "--only", "top-up lose*")
+            "version: 1\nname: wallet\nmanifests: ../wallet.yaml\nentry: [web]\noptions: {port: 8080}\n"
+            "commands:" + commands)
+        found = self.play(1, "--image", chart_test.IMAGE,
+                          "--only", "sign-up * at INSERT*", "--only", "top-up lose*")
         self.assertEqual(found, {("sign-up", "duplicated", "users"), ("top-up", "duplicated", "payments")})
 
 

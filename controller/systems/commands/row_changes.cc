@@ -117,11 +117,11 @@ class TableComparison {
 
   /// Empty: a time or an id has replaced another.
   [[nodiscard]] std::string step_between(const Cell& old, const Cell& now) const {
+    const auto [from, to] = std::pair(amount_in(old), amount_in(now));
+    if (from && to) return fmt::format("{:+}", std::round((*to - *from) * 1e6) / 1e6);
     const std::string text = comparable(now, true);
     if (text == kNotNull) return old.text.empty() || old.text == "0" ? text : "";
-    const auto [from, to] = std::pair(to_number<double>(old.text), to_number<double>(now.text));
-    if (!from || !to || comparable(old, true) == kNotNull) return text.empty() ? R"("")" : text;
-    return fmt::format("{:+}", std::round((*to - *from) * 1e6) / 1e6);
+    return text.empty() ? R"("")" : text;
   }
 
   void add_changed(Columns old, const Columns& now) {

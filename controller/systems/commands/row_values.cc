@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cmath>
 
 namespace ordeal::commands {
 namespace {
@@ -103,6 +104,17 @@ std::string value_text(const Cell& cell, const std::string& prefix, bool is_stat
   const std::string text = without_marks(cell.text, prefix);
   const bool is_secret = text.find_first_of(":=") != std::string::npos && env::mask_credentials(text) != text;
   return is_secret || looks_like_time_or_id(text) ? kNotNull : printable(text);
+}
+
+std::optional<double> amount_in(const Cell& cell) {
+  // Unix times in seconds lie between the first two. Finer times, and dates in digits, are above the last.
+  constexpr double kEarliest = 1.5e9;
+  constexpr double kLatest = 4.3e9;
+  constexpr double kAmountMax = 1e11;
+  const std::optional<double> number = to_number<double>(cell.text);
+  if (!number || cell.is_id || is_named_like_id(cell.column)) return std::nullopt;
+  const bool is_amount = std::abs(*number) < kAmountMax && (*number < kEarliest || *number > kLatest);
+  return is_amount ? number : std::nullopt;
 }
 
 std::string pattern_of(std::string_view key) {

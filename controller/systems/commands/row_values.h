@@ -14,6 +14,9 @@ namespace ordeal::commands {
 /// taken for a time or an id.
 [[nodiscard]] std::string value_text(const Cell& cell, const std::string& prefix, bool is_stated);
 
+/// Its number, unless it may be a time or an id.
+[[nodiscard]] std::optional<double> amount_in(const Cell& cell);
+
 /// "order:*:items" for "order:17:items". Marks are ids too.
 [[nodiscard]] std::string pattern_of(std::string_view key);
 

@@ -1,6 +1,7 @@
 """The wallet's two requests. Each returns True if it is accepted, and False if it is refused.
 
-`with connect() as db, db, db.cursor() as sql:` opens a connection and a transaction. The end of the block commits.
+`with connect() as db, db, db.cursor() as sql:` opens a connection and a transaction.
+The end of the block commits.
 """
 
 from collections.abc import Callable
@@ -26,7 +27,8 @@ def top_up(connect: Callable[[], Any], reference: str) -> bool:
     for _attempt in range(3):
         try:
             with connect() as db, db, db.cursor() as sql:
-                sql.execute("INSERT INTO payments (reference, amount) VALUES (%s, 10) ON CONFLICT DO NOTHING", [reference])
+                sql.execute("INSERT INTO payments (reference, amount) VALUES (%s, 10) ON CONFLICT DO NOTHING",
+                            [reference])
                 if sql.rowcount == 1:
                     sql.execute("UPDATE balances SET amount = amount + 10")
             return True

@@ -24,8 +24,11 @@ def all_rows() -> dict[str, list[dict[str, Any]]]:
     return tables
 
 
-def audit() -> str:
+def audit(needs_unique_references: bool) -> str:
     tables = all_rows()
+    references = [row["reference"] for row in tables["payments"]]
+    if needs_unique_references and len(set(references)) < len(references):
+        return "one reference has two payments"
     paid = sum(row["amount"] for row in tables["payments"])
     balance = sum(row["amount"] for row in tables["balances"])
     return "" if paid == balance else f"the payments add up to {paid}, but the balance is {balance}"
@@ -38,7 +41,11 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(text.encode())
 
     def do_GET(self) -> None:
-        self.reply(200, audit() if self.path == "/audit" else json.dumps(all_rows(), default=str))
+        path, _, references = self.path.partition("?")
+        if path == "/audit":
+            self.reply(200, audit(references == "unique"))
+        else:
+            self.reply(200, json.dumps(all_rows(), default=str))
 
     def do_POST(self) -> None:
         word = self.rfile.read(int(self.headers["Content-Length"])).decode()

@@ -1,7 +1,7 @@
 version: 1
 name: wallet
 nodes: 3
-options: {port: 8080}
+options: {port: 8080, references: [any, unique]}
 needs:
   ls /usr/lib/postgresql/*/bin/postgres: apt-get install postgresql
   /usr/bin/python3 -c "import psycopg2": apt-get install python3-psycopg2
@@ -31,4 +31,4 @@ commands:
     sign-up: curl -fsS "$URL/sign-up" -d "$MARK"
     top-up: curl -fsS "$URL/top-up" -d "$MARK"
   read: curl -fsS "$URL/rows"
-  check: curl -fsS "$URL/audit"
+  check: curl -fsS "$URL/audit?{{references}}"

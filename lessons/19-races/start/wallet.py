@@ -1,6 +1,7 @@
 """The wallet's two requests. Each returns True if it is accepted, and False if it is refused.
 
-`with connect() as db, db, db.cursor() as sql:` opens a connection and a transaction. The end of the block commits.
+`with connect() as db, db, db.cursor() as sql:` opens a connection and a transaction.
+The end of the block commits.
 """
 
 from collections.abc import Callable

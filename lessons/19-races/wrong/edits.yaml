@@ -22,3 +22,6 @@ locks a row that does not exist:
 credits a payment that it has already:
   says: the payments add up to
   replace: {'if sql.rowcount == 1:': 'if sql.rowcount >= 0:'}
+gives up instead of retrying:
+  says: one reference has two payments
+  replace: {'reference text NOT NULL UNIQUE': 'reference text NOT NULL', 'continue  # The connection broke.': 'return False'}

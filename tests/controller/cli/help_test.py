@@ -111,7 +111,8 @@ class Examples(Case):
 
     def try_example(self, words):
         # These take long, or need more than this test may use. They are parsed, with all validators.
-        only_parsed = ("run", "races", "search", "replay", "shrink", "export", "serve", "doctor", "image", "maelstrom")
+        only_parsed = ("run", "races", "search", "replay", "shrink", "export", "serve", "doctor", "image",
+                       "maelstrom")
         if words[0] in only_parsed or "--plant" in words or words == ["tour"]:
             error = self.ordeal(*words, "--not-a-flag", codes=[REFUSED]).stderr
             self.assertIn("The following argument was not expected: --not-a-flag\n", error)

@@ -33,6 +33,15 @@ TEST(RowChanges, NumbersHaveStepsAndTimesDoNotCount) {
             (std::map<std::string, Texts>{{"sum", {"+0.2"}}, {"paid_at", {"not null"}}, {"note", {"null"}}}));
 }
 
+TEST(RowChanges, ALargeBalanceHasAStepButATimeInDigitsHasNone) {
+  const auto change =
+      reading_of(
+          R"([{"id": 1, "cents": 500000000, "seen": 1800000000, "touched": 20270101000000, "owner_id": 4}])",
+          R"([{"id": 1, "cents": 500001000, "seen": 1800000001, "touched": 20270101000001, "owner_id": 5}])")
+          .change.at("read");
+  EXPECT_EQ(change.changes, (std::map<std::string, Texts>{{"cents", {"+1000"}}}));
+}
+
 TEST(RowChanges, AGrowingListIsKnownByThePlaysMarks) {
   EXPECT_EQ(reading_of(R"([{"id": 1, "tags": "mkzzzzz0000009"}])",
                        R"([{"id": 1, "tags": "mkzzzzz0000009 MKZZZZZ0000002"}])")
@@ -134,18 +143,50 @@ TEST_F(Purchases, ADifferenceCountsAfterItsRepetitionsAndControls) {
   EXPECT_FALSE(evidence_.is_confirmed(lost, Senders::kSameMark)) << "it also happens in turn";
 }
 
+RacePlay invoices(Timing timing, int first, int second) {
+  RacePlay made{"round", "bill", Senders::kSameMark, timing, timing == Timing::kInTurn};
+  made.errors = {"", ""};
+  made.reading.change["invoices"] = {
+      2, 0, {{"number", {"INV-" + std::to_string(first), "INV-" + std::to_string(second)}}}, {}, {}};
+  return made;
+}
+
 TEST(RaceEvidence, TwoRowsMayNotShareANumberThatCountsUp) {
-  const auto invoices = [](Timing timing, int first, int second) {
-    RacePlay made{"round", "bill", Senders::kSameMark, timing, timing == Timing::kInTurn};
-    made.errors = {"", ""};
-    made.reading.change["invoices"] = {
-        2, 0, {{"number", {std::to_string(first), std::to_string(second)}}}, {}, {}};
-    return made;
-  };
   RaceEvidence evidence;
   for (const int first : {1, 3, 5}) evidence.add(invoices(Timing::kInTurn, first, first + 1));
   EXPECT_TRUE(evidence.differences(invoices(Timing::kHeld, 7, 8)).empty());
   EXPECT_EQ(evidence.differences(invoices(Timing::kHeld, 9, 9)).size(), 1U);
+}
+
+TEST(RaceEvidence, TwoRowsMayShareANumberThatComesAgainInTurn) {
+  RaceEvidence evidence;
+  for (const int first : {1, 4, 2}) evidence.add(invoices(Timing::kInTurn, first, first + 1));
+  EXPECT_TRUE(evidence.differences(invoices(Timing::kHeld, 3, 3)).empty());
+}
+
+RacePlay counted(Timing timing, const char* step, bool has_marked_row) {
+  RacePlay made{"round", "call", Senders::kOne, timing, timing == Timing::kInTurn};
+  made.errors = {""};
+  made.reading.change["hits"].changes["n"] = {step};
+  if (has_marked_row) made.reading.change["notes"] = {1, 0, {{"text", {kFirstMark}}}, {}, {}};
+  return made;
+}
+
+TEST(RaceEvidence, ARetryMayCountASecondAttemptUnlessTheCountIsItsOnlyWrite) {
+  for (const bool has_marked_row : {true, false}) {
+    RaceEvidence evidence;
+    evidence.add(counted(Timing::kInTurn, "+1", has_marked_row));
+    EXPECT_EQ(evidence.differences(counted(Timing::kLostReply, "+2", has_marked_row)).at(0).is_violation,
+              !has_marked_row);
+  }
+}
+
+TEST(RaceEvidence, NamesANumberWhoseStepVaries) {
+  RaceEvidence evidence;
+  evidence.add(counted(Timing::kInTurn, "+7", true));
+  EXPECT_TRUE(evidence.uneven_columns().empty());
+  evidence.add(counted(Timing::kInTurn, "+9", true));
+  EXPECT_EQ(evidence.uneven_columns(), std::set<std::string>{"hits.n"});
 }
 
 TEST(RaceEvidence, AnObjectWhoseMembersAreNamedByIdsIsNotCompared) {

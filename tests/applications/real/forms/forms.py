@@ -33,11 +33,13 @@ def one(sql, query, *values):
 
 def create(_mark, _room):
     def work(sql):
-        sql.execute(f"CREATE TABLE users (id serial PRIMARY KEY, login varchar(40) {'' if IS_BROKEN else 'UNIQUE'})")
+        unique = "" if IS_BROKEN else "UNIQUE"
+        sql.execute(f"CREATE TABLE users (id serial PRIMARY KEY, login varchar(40) {unique})")
         sql.execute("CREATE TABLE orders (id serial PRIMARY KEY, buyer varchar(40))")
         sql.execute("CREATE TABLE bookings (id serial PRIMARY KEY, room_id integer, guest varchar(40))")
         sql.execute("CREATE TABLE stock (item varchar(40) PRIMARY KEY, amount integer, version integer)")
-        sql.execute("INSERT INTO stock VALUES ('locked', 9000, 0), ('versioned', 9000, 0), ('atomic', 9000, 0)")
+        sql.execute("INSERT INTO stock "
+                    "VALUES ('locked', 9000, 0), ('versioned', 9000, 0), ('atomic', 9000, 0)")
     transaction(work)
 
 
@@ -51,7 +53,8 @@ def unique_index(mark, _room):
 
 def row_lock(mark, _room):
     def work(sql):
-        (amount,) = one(sql, "SELECT amount FROM stock WHERE item = 'locked'" + ("" if IS_BROKEN else " FOR UPDATE"))
+        lock = "" if IS_BROKEN else " FOR UPDATE"
+        (amount,) = one(sql, "SELECT amount FROM stock WHERE item = 'locked'" + lock)
         sql.execute("INSERT INTO orders (buyer) VALUES (%s)", [mark])
         sql.execute("UPDATE stock SET amount = %s WHERE item = 'locked'", [amount - 1])
     transaction(work)
