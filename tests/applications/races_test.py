@@ -5,7 +5,6 @@ Short and Long need PostgreSQL on this machine. Run Pods in `with k8s`, and the 
 
 import glob
 import json
-import os
 import shutil
 import subprocess
 
@@ -43,7 +42,6 @@ class Wallet(Races):
         if driver.returncode != 0 or not glob.glob("/usr/lib/postgresql/*/bin/postgres"):
             self.skipTest("PostgreSQL or python3-psycopg2 is missing")
         super().setUp()
-        os.chmod(self.folder.parent, 0o755)
 
     def edit(self, old, new):
         file = self.folder / "system.yaml"

@@ -9,13 +9,13 @@ needs:
 lists:
   database: {each: "{{host}}", role: db}
 node:
-  user: nobody # PostgreSQL refuses to run as root.
   files: {"{{data}}/hba.conf": "host all all all trust\n"}
   before_first_start:
     - role: db
       run: [sh, -c, 'ln -sfn "$(ls -dv /usr/lib/postgresql/*/bin | tail -n 1)" "$0"', "{{data}}/bin"]
     - role: db
-      run: ["{{data}}/bin/initdb", --no-sync, --locale=C, -U, postgres, "{{data}}/db"]
+      # PostgreSQL refuses to run as root. Unlike a real `nobody`, this one can reach a store in your home folder.
+      run: [unshare, --map-user=nobody, "{{data}}/bin/initdb", --no-sync, --locale=C, -U, postgres, "{{data}}/db"]
 roles:
   web:
     nodes: [n1, n2]
@@ -24,7 +24,7 @@ roles:
   db:
     passive: true
     processes:
-      postgres: ["{{data}}/bin/postgres", -D, "{{data}}/db", -h, "{{ip}}", -k, "", -c, "hba_file={{data}}/hba.conf"]
+      postgres: [unshare, --map-user=nobody, "{{data}}/bin/postgres", -D, "{{data}}/db", -h, "{{ip}}", -k, "", -c, "hba_file={{data}}/hba.conf"]
 commands:
   prepare: curl -fsS "$URL/create-tables" -d ""
   requests:
