@@ -265,7 +265,7 @@ std::vector<RaceDifference> RaceEvidence::compare(const Facts& found, const Fact
     if (fact.aspect == Aspect::kAdded) miscounted.insert(fact.table);
     all.push_back({fact, values_at(found, fact), values_at(right, fact), sample});
   }
-  std::ranges::stable_partition(all, [&](const RaceDifference& each) {
+  std::stable_partition(all.begin(), all.end(), [&](const RaceDifference& each) {
     return each.fact.aspect == Aspect::kAdded && adds_marks(right, each.fact.table);
   });
   return all;
@@ -333,7 +333,7 @@ std::vector<RaceDifference> RaceEvidence::differences(const RacePlay& play) cons
       each.is_violation =
           each.is_violation && shows_wrong_retry(each, facts_of(plays_[each.sample].reading.change));
   }
-  std::ranges::stable_partition(all, &RaceDifference::is_violation);
+  std::stable_partition(all.begin(), all.end(), [](const auto& each) { return each.is_violation; });
   return all;
 }
 

@@ -114,7 +114,8 @@ Value::List race_findings(const PlayedRaces& races) {
       (same == findings.end() ? findings.emplace_back() : *same).push_back(std::move(showing));
     }
   }
-  std::ranges::stable_partition(findings, [](const auto& each) { return each.front().counts(); });
+  std::stable_partition(findings.begin(), findings.end(),
+                        [](const auto& each) { return each.front().counts(); });
   Value::List values;
   std::ranges::transform(findings, std::back_inserter(values), finding_value);
   return values;

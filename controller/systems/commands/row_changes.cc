@@ -99,8 +99,8 @@ class TableComparison {
       if (const std::string text = comparable(cell, false); text != kNotNull && !text.empty())
         words.push_back(fmt::format("{}: {}", name, text));
     }
-    std::ranges::stable_partition(
-        words, [](const std::string& word) { return word.find("$MARK") != std::string::npos; });
+    std::stable_partition(words.begin(), words.end(),
+                          [](const std::string& word) { return word.find("$MARK") != std::string::npos; });
     return words;
   }
 

@@ -28,7 +28,7 @@ constexpr std::uint64_t kPlainSeed = 20270103;
 /// Writes histories in either syntax. Each has its own habits, so that many need no repair and have no error.
 class TextMaker {
  public:
-  TextMaker(Rng rng, bool edn) : rng_(std::move(rng)), edn_(edn) {}
+  TextMaker(Rng rng, bool edn) : rng_(rng), edn_(edn) {}
 
   std::string history() {
     const std::string newline = one_of({"\n", "\n", "\r\n", " \n\n"});
