@@ -5,6 +5,9 @@
 namespace ordeal {
 namespace {
 
+constexpr std::uint32_t kRareMembers = PlainEvent::kError | PlainEvent::kIntended | PlainEvent::kVersion |
+                                       PlainEvent::kSession | PlainEvent::kAttempt | PlainEvent::kSeen;
+
 Cell plain_cell(const PlainScalar& scalar, ValuePool& pool) {
   if (scalar.kind == PlainScalar::Kind::kInteger) return pool.integer(scalar.number);
   return scalar.kind == PlainScalar::Kind::kString ? pool.string(scalar.text) : Cell();
@@ -39,31 +42,30 @@ Cell PlainEventWriter::key(const PlainValue& value) {
 }
 
 [[gnu::flatten]] bool PlainEventWriter::add(const PlainEvent& event) {
-  using enum PlainEvent::Member;
   // Copying the view as a whole would stall, because the parser has just stored its halves.
   const std::optional<OpName> f =
       table_.size() < HistoryTable::kEventsMax ? name({event.f.data(), event.f.size()}) : std::nullopt;
   if (!f) return false;
-  table_.add(EventRow{.time = Duration(event.time),
-                      .process = ProcessId(event.process),
-                      .type = event.type,
-                      .f = *f,
-                      .key = event.has(kKey) ? key(event.key) : Cell(),
-                      .value = event.has(kValue) ? plain_cell(event.value, table_.pool()) : Cell(),
-                      .node = event.has(kNode) ? event.node : kNoNode});
-  if ((event.members & (kError | kIntended | kVersion | kSession | kAttempt | kSeen)) != 0)
-    add_rare_members(event);
+  table_.add(
+      EventRow{.time = Duration(event.time),
+               .process = ProcessId(event.process),
+               .type = event.type,
+               .f = *f,
+               .key = event.has(PlainEvent::kKey) ? key(event.key) : Cell(),
+               .value = event.has(PlainEvent::kValue) ? plain_cell(event.value, table_.pool()) : Cell(),
+               .node = event.has(PlainEvent::kNode) ? event.node : kNoNode});
+  if ((event.members & kRareMembers) != 0) add_rare_members(event);
   return true;
 }
 
 void PlainEventWriter::add_rare_members(const PlainEvent& event) {
-  using enum PlainEvent::Member;
-  if (event.has(kError) && !event.error.empty()) table_.set_error(table_.pool().string(event.error));
-  if (event.has(kIntended)) table_.set_intended(Duration(event.intended));
-  if (event.has(kVersion)) table_.set_version(static_cast<std::uint64_t>(event.version));
-  if (event.has(kSession)) table_.set_session(static_cast<std::uint64_t>(event.session));
-  if (event.has(kAttempt)) table_.set_attempt(static_cast<std::uint64_t>(event.attempt));
-  if (event.has(kSeen)) table_.set_extra("seen", plain_cell(event.seen, table_.pool()));
+  if (event.has(PlainEvent::kError) && !event.error.empty())
+    table_.set_error(table_.pool().string(event.error));
+  if (event.has(PlainEvent::kIntended)) table_.set_intended(Duration(event.intended));
+  if (event.has(PlainEvent::kVersion)) table_.set_version(static_cast<std::uint64_t>(event.version));
+  if (event.has(PlainEvent::kSession)) table_.set_session(static_cast<std::uint64_t>(event.session));
+  if (event.has(PlainEvent::kAttempt)) table_.set_attempt(static_cast<std::uint64_t>(event.attempt));
+  if (event.has(PlainEvent::kSeen)) table_.set_extra("seen", plain_cell(event.seen, table_.pool()));
 }
 
 }  // namespace ordeal
