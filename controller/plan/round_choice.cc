@@ -212,8 +212,12 @@ Status check_round_names(std::string_view flag, const std::vector<std::string>& 
       std::vector<std::string_view> names(all.begin(), all.end());
       // A word of a name, such as a component's, is no misspelling of the whole.
       const std::string around = fmt::format("*{}*", wanted);
-      std::string advice = fits_any(around, all) ? fmt::format(". Did you mean '{}'?", terminal_text(around))
-                                                 : did_you_mean(wanted, names);
+      const bool is_word = std::ranges::any_of(all, [&](const std::string& each) {
+        return fits_pattern(fmt::format("* {} *", wanted), fmt::format(" {} ", each));
+      });
+      std::string advice = is_word ? "" : did_you_mean(wanted, names);
+      if (advice.empty() && fits_any(around, all))
+        advice = fmt::format(". Did you mean '{}'?", terminal_text(around));
       std::ranges::stable_sort(names, {}, &std::string_view::size);
       names.resize(std::min(names.size(), kNamesShownMax));
       if (advice.empty())
