@@ -106,6 +106,7 @@ class Examples(Case):
         super().setUp()
         shutil.copytree(SOURCE / "docs/examples/maelstrom", self.folder, dirs_exist_ok=True)
         shutil.copy(SOURCE / "docs/examples/checkers-library/stale-read.jsonl", self.folder / "history.jsonl")
+        shutil.copytree(SOURCE / "lessons/19-races/start", self.folder / "shop")
         (self.folder / "experiment.yaml").write_text(EXPERIMENT)
         self.ordeal("sim", "quick")
 
