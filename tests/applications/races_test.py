@@ -41,6 +41,8 @@ class Wallet(Races):
         driver = subprocess.run(["/usr/bin/python3", "-c", "import psycopg2"], capture_output=True)
         if driver.returncode != 0 or not glob.glob("/usr/lib/postgresql/*/bin/postgres"):
             self.skipTest("PostgreSQL or python3-psycopg2 is missing")
+        if subprocess.run(["unshare", "--map-user=nobody", "true"], capture_output=True).returncode != 0:
+            self.skipTest("this machine allows no user namespaces")
         super().setUp()
 
     def edit(self, old, new):

@@ -6,6 +6,7 @@ needs:
   ls /usr/lib/postgresql/*/bin/postgres: apt-get install postgresql
   /usr/bin/python3 -c "import psycopg2": apt-get install python3-psycopg2
   curl: apt-get install curl
+  unshare --map-user=nobody true: allow user namespaces on this machine
 lists:
   database: {each: "{{host}}", role: db}
 node:
