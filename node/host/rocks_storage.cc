@@ -233,6 +233,8 @@ class RocksStorage : public Storage {
     // A sync between two log files, of which the write itself hears nothing.
     if (database_->log_write_failed()) return Error{ErrorCode::kInternal, "RocksDB failed syncing its log"};
     if (Status noted = sync ? database_->note_durable() : Status(); !noted.ok()) return noted;
+    // The write may have waited for room. Its client must not be told next that the disk is still full.
+    if (full_) look_at_space();
     const auto length = std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - begin);
     sink_->wrote(sync ? Duration(length.count()) : Duration(0), batch_.GetDataSize());
     batch_.Clear();

@@ -312,9 +312,10 @@ TEST_F(HostileDisk, FullWhileAllIsWritten) {
   expect_clean_end(node.program());
 }
 
-// A disk on which tables are written long before it is full, and the default reserve.
+// A disk on which tables are written long before it is full, and the default reserve. The room that comes
+// back holds a second copy of all data, so that a compaction after the start cannot fill the disk again.
 TEST_F(HostileDisk, FullOfTablesRefusesWritesAndStartsAgain) {
-  NodeOnDisk node(1, directory_.path(), free_ports(2), "500ms", {.mib = 300, .reserve_mib = 64});
+  NodeOnDisk node(1, directory_.path(), free_ports(2), "500ms", {.mib = 600, .reserve_mib = 64});
   ASSERT_TRUE(node.takes_writes_in_the_end());
   node.disk().fill(220 * kMib);
   EXPECT_TRUE(eventually(60, [&] {

@@ -492,6 +492,7 @@ TEST_F(RocksStorageTest, TableThatFindsNoRoomIsWaitedFor) {
   EXPECT_GT(disk->refused, 0);
   disk->full = false;
   ASSERT_TRUE(node->wait_durable(ticket)) << node->sink.failure()->message;
+  EXPECT_FALSE(node->storage->disk_full());
   EXPECT_EQ(content(*node->storage, Space::kLog).size(), ticket);
 }
 
@@ -518,6 +519,7 @@ TEST_F(RocksStorageTest, LogThatFindsNoRoomIsWaitedFor) {
       if (room_returns) {
         disk->make_room();
         ASSERT_TRUE(node->wait_durable(1));
+        EXPECT_FALSE(node->storage->disk_full());
       }
       node->storage->stop();
       ASSERT_FALSE(node->sink.failure()) << node->sink.failure()->message;
