@@ -1,4 +1,12 @@
-# Makes ZooKeeper 3.8.0 lose committed writes. docs/findings.md explains the steps.
+# Makes ZooKeeper 3.8.0 lose committed writes.
+#
+# 1. While n1 is down, n2 and n3 commit writes. Then n3 is killed.
+# 2. n1 returns behind a slow link, and n2 starts a new epoch with it. n1 accepts the epoch, and times out before it has caught up.
+# 3. n2 is killed, and n3 returns. n1 has the higher epoch, so it wins the election although it lacks those writes.
+# 4. n3 discards them, and logs `Truncating log to get in sync with the leader`.
+#
+# The sequence resembles ZOOKEEPER-4643 (https://github.com/apache/zookeeper/pull/2028), in which a follower records
+# a new epoch before the transactions that belong to it. Later versions are not tested.
 version: 1
 name: zookeeper-data-loss
 system: zookeeper

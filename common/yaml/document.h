@@ -1,7 +1,7 @@
 #pragma once
 // The one YAML loader, for plans, systems, experiments, lessons, node configurations and kubeconfigs. It
 // expands aliases and merge keys within fixed limits, so no text can exhaust memory or the stack
-// (docs/internals/decisions/001-yaml-in-the-plan.md).
+// (common/README.md).
 
 #include "common/result.h"
 

@@ -1,5 +1,5 @@
 #pragma once
-// The line of one seed in a shard's log (docs/internals/shards.md). It has those members of a SimResult that
+// The line of one seed in a shard's log (README.md). It has those members of a SimResult that
 // campaign::HuntResult and the list of failures use.
 
 #include "common/result.h"

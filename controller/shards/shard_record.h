@@ -1,5 +1,5 @@
 #pragma once
-// What a shard leaves in its store (docs/internals/shards.md): a record of which work it did and how it
+// What a shard leaves in its store (README.md): a record of which work it did and how it
 // ended, and a log with one line for each seed or run. The log is written and read line by line, because it
 // may have a million of them.
 

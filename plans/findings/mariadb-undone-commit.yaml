@@ -3,6 +3,9 @@
 # Version: mariadb-server 10.11, from Debian 12
 # Shows: incompatible-order
 # Cure: --set binlog=log-bin
+#
+# InnoDB releases a transaction's locks before it writes the commit to its log. The writer never gets an answer.
+# `ordeal run --system mariadb` can hit this with a random kill. With the cure, the commit is in the binary log before anyone sees it.
 version: 1
 name: mariadb-undone-commit
 system: {folder: mariadb, think_ms: 0}

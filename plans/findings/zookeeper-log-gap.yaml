@@ -3,6 +3,10 @@
 # Version: zookeeper 3.8.0, from Debian 12
 # Shows: non-linearizable
 # Cure: none known
+#
+# A killed follower throws the exception of ZOOKEEPER-4394 while it catches up, and appends the same writes to its log again.
+# A second kill then leaves a log that ends with old writes, and the follower never asks for the newer ones.
+# This cause is inferred from the follower's warnings. The plan does not hit that moment in every run.
 version: 1
 name: zookeeper-log-gap
 system: zookeeper

@@ -17,6 +17,9 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BLOCK = re.compile(r"^<!-- generated: (.+) -->\n((?s:.*?))^<!-- end -->$", re.MULTILINE)
+OF_PROTOCOLS = ", with "  # In `ordeal list events`, before the protocols that have the event.
+# The table at the top of the page explains these for all commands.
+USUAL_EXIT_CODES = re.compile(r", 254 bad arguments( or \w+)?, 255 internal error[a-z ]*")
 Rows = dict[str, dict[str, str]]  # name -> column -> cell
 Entries = list[tuple[str, str]]  # label and text
 
@@ -114,16 +117,26 @@ def fault_rows(program: Program) -> Rows:
     rows = {}
     for name, lines in program.listed("faults").items():
         where, _, shapes = lines[0].partition("  ")
-        cell = code_list(shapes.strip())
-        for line in lines[1:]:
-            label, names = line.split(": ")
-            cell += f". {label.capitalize()}: {code_list(names)}"
+        limited = dict(line.split(": ") for line in lines[1:])
+        in_limited = ", ".join(limited.values()).split(", ")
+        others = ", ".join(shape for shape in shapes.strip().split(", ") if shape not in in_limited)
+        parts = [f"{label.capitalize()}: {code_list(names)}" for label, names in limited.items()]
+        cell = ". ".join(part for part in [code_list(others), *parts] if part)
         rows[name] = {"Works": where.capitalize(), "Shapes": cell}
     return rows
 
 
 def event_rows(program: Program) -> Rows:
-    return {name: {"Works": lines[0].capitalize()} for name, lines in program.listed("events").items()}
+    return {name: {"Works": lines[0].capitalize()} for name, lines in program.listed("events").items()
+            if OF_PROTOCOLS not in lines[0]}
+
+
+def protocol_event_rows(program: Program) -> Rows:
+    events: dict[str, list[str]] = {}
+    for name, lines in program.listed("events").items():
+        for protocol in filter(None, lines[0].partition(OF_PROTOCOLS)[2].split(" or ")):
+            events.setdefault(protocol, []).append(name)
+    return {protocol: {"Events": code_list(", ".join(names))} for protocol, names in sorted(events.items())}
 
 
 def model_rows(program: Program) -> Rows:
@@ -161,7 +174,8 @@ def bug_rows(program: Program) -> Rows:
 
 
 TABLES = {"commands": command_rows, "faults": fault_rows, "events": event_rows, "models": model_rows,
-          "workloads": workload_rows, "protocols": protocol_rows, "bugs": bug_rows}
+          "workloads": workload_rows, "protocols": protocol_rows, "bugs": bug_rows,
+          "protocol events": protocol_event_rows}
 
 
 def flag_list(entries: Entries) -> str:
@@ -221,7 +235,8 @@ class CommandPages:
         for line in [line for line in self.helps[command].footer if line not in inherited]:
             first = next(name for name, other in self.helps.items() if line in other.footer)
             is_repeated = first != command and line.startswith("Exit codes")
-            parts.append(f"Exit codes: as for {link(first)}.\n" if is_repeated else markdown(line) + "\n")
+            own = markdown(USUAL_EXIT_CODES.sub("", line))
+            parts.append(f"Exit codes: as for {link(first)}.\n" if is_repeated else own + "\n")
         return parts
 
     def section(self, command: str) -> list[str]:
