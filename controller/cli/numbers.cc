@@ -37,7 +37,10 @@ CLI::Validator seconds_from(double low, bool above) {
 CLI::Validator mebibytes() {
   return {[](std::string& text) {
             const Result<std::uint64_t> bytes = parse_size(text);
-            if (bytes.ok() && !parse_whole_number(text).ok()) text = std::to_string(*bytes >> 20);
+            if (parse_whole_number(text).ok()) return std::string();
+            if (!bytes.ok())
+              return fmt::format("is '{}'; allowed: a size such as 2GiB, or a number of MiB", text);
+            text = std::to_string(*bytes >> 20);
             return std::string();
           },
           ""};

@@ -124,7 +124,7 @@ Result<std::optional<ShrinkResult>> shrink_run(const FailedRun& run, campaign::C
   std::uint32_t undecided = 0;
   for (std::optional<ShrinkResult> result;;) {
     folder->remove_unrecorded(planner.records());
-    folder->prune(planner.records(), {}, kKeptBytesMax);
+    folder->prune(planner.records(), {}, {}, kKeptBytesMax);
     std::optional<search::Shrunk> state = state_of(replays, planner, options.runs);
     if (state && state->has_repeated) {
       const Result<ShrinkResult> published = publish(*state, run.plan.name, folder->path());

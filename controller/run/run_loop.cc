@@ -129,6 +129,8 @@ void RunLoop::State::note_stall(Duration length) {
 /// Once: end the load, heal, read, finish. Again: do not wait for the reads either.
 void RunLoop::State::on(const Interrupt&) {
   output->notes.push_back("interrupted");
+  if (interrupted && !hurried && phase != RunPhase::kDone)
+    tally.blame("interrupted", "interrupted again, before the final reads had ended");
   hurried = hurried || interrupted;
   if (!interrupted) tally.blame("interrupted", fmt::format("interrupted in phase {}", to_text(phase)));
   interrupted = true;

@@ -135,12 +135,13 @@ void Folder::copy_run(const Folder& from, const std::string& run, const Record& 
 }
 
 void Folder::prune(const std::deque<Record>& records, const std::vector<Problem>& problems,
-                   std::uint64_t bytes_max) const {
+                   const std::vector<Doubt>& doubts, std::uint64_t bytes_max) const {
   std::vector<const Record*> by_worth;
   by_worth.reserve(problems.size() + records.size());
   for (const Problem& problem : problems) {
     for (const Route& route : problem.routes) by_worth.push_back(route.shrunk.example.record);
   }
+  for (const Doubt& doubt : doubts) by_worth.push_back(doubt.record);
   for (auto record = records.rbegin(); record != records.rend(); ++record) by_worth.push_back(&*record);
   std::set<const Record*> seen;
   int unproven = 0;
@@ -149,7 +150,8 @@ void Folder::prune(const std::deque<Record>& records, const std::vector<Problem>
     if (!seen.insert(record).second || !is_kept_run(record->run) || !fs::exists(path_ / record->run, ignored))
       continue;
     const bool is_unproven = record->verdict != report::RunVerdict::kValid || record->has_doubt();
-    const bool is_wanted = record->failed() || (is_unproven && ++unproven <= kUnprovenKept);
+    const bool is_wanted = record->failed() || std::ranges::count(doubts, record, &Doubt::record) > 0 ||
+                           (is_unproven && ++unproven <= kUnprovenKept);
     if (is_wanted && record->bytes <= bytes_max) {
       bytes_max -= record->bytes;
     } else {

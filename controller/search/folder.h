@@ -2,6 +2,7 @@
 // The folder of one search in the store: search/NAME/HASH (docs/guides/search.md). Each run adds one record
 // by a rename, so a search that is killed leaves whole files only.
 
+#include "controller/search/doubts.h"
 #include "controller/search/problems.h"
 #include "os/fd.h"
 
@@ -41,9 +42,10 @@ class Folder {
 
   /// Copies the run of a record of `from`, unless it is here. `record.run` is its name here.
   void copy_run(const Folder& from, const std::string& run, const Record& record) const;
-  /// Removes the runs that passed, and the oldest others beyond the limit, the problems' examples last.
+  /// Removes the runs that passed, and the oldest others beyond the limit. The problems' examples and the
+  /// runs of the doubts go last.
   void prune(const std::deque<Record>& records, const std::vector<Problem>& problems,
-             std::uint64_t bytes_max) const;
+             const std::vector<Doubt>& doubts, std::uint64_t bytes_max) const;
   /// Removes the runs of a search that was killed. Requires: no run is going on.
   void remove_unrecorded(const std::deque<Record>& records) const;
 

@@ -62,7 +62,7 @@ Status Ledger::publish() {
     if ((i >= known_before || !route.shrunk.next) && told_.insert(route.sentence()).second)
       note_(fmt::format("problem {}: {}", i + 1, route.sentence()));
   }
-  folder_.prune(planner_.records(), problems, bytes_max_);
+  folder_.prune(planner_.records(), problems, planner_.doubts(), bytes_max_);
   if (Status written = folder_.write_problems(problems); !written.ok()) return written;
   return os::replace_file(page(), render_search_page(heading_, planner_, folder_), os::Durable::kNo);
 }
@@ -71,7 +71,15 @@ Outcome Ledger::outcome() const {
   Outcome outcome{heading_, summary_, {}, page()};
   for (std::string& note : unseen_writes(planner_.catalogue()))
     outcome.heading.notes.push_back(std::move(note));
-  for (const Doubt& doubt : planner_.doubts()) outcome.unclear.push_back(doubt.text());
+  if (const Record* refusal = planner_.refusal_of_long_values())
+    outcome.heading.notes.push_back("long values, because " + refusal->says);
+  for (const Doubt& doubt : planner_.doubts()) {
+    const std::filesystem::path run = folder_.path() / doubt.record->run;
+    std::error_code ignored;  // Ignored: the run is then not named.
+    const bool is_kept = !doubt.record->run.empty() && std::filesystem::exists(run, ignored);
+    outcome.unclear.push_back(is_kept ? fmt::format("{} (see {})", doubt.text(), run.string())
+                                      : doubt.text());
+  }
   for (const Problem& problem : planner_.problems()) {
     std::vector<Found> routes;
     for (const Route& route : problem.routes) {

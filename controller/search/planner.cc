@@ -185,6 +185,7 @@ void Planner::add(std::vector<Record> records) {
     if (record.job.tries_long_values()) {
       ++long_value_tries_;
       takes_long_values_ = takes_long_values_ || record.verdict == report::RunVerdict::kValid;
+      if (!record.is_decided()) refusal_ = &record;
     }
     // An earlier release may have spent far more on shrinking.
     if (has_begun_) (record.job.explores ? exploring_ : shrinking_) += record.took;
@@ -198,7 +199,8 @@ void Planner::add(std::vector<Record> records) {
   const std::size_t before = problems_.size();
   problems_ = find_problems(records_, catalogue_, experience_, {scope_.known, scope_.known_symptoms});
   if (problems_.size() > before) last_problem_ = exploring_;
-  doubts_ = find_doubts(records_);
+  if (!has_begun_) inherited_ = records_.size();
+  doubts_ = find_doubts(records_, inherited_);
 }
 
 bool Planner::is_in_shard(const Point& point) const {

@@ -52,6 +52,10 @@ class Planner {
   [[nodiscard]] const Experience& experience() const { return experience_; }
   [[nodiscard]] const std::vector<Problem>& problems() const { return problems_; }
   [[nodiscard]] const std::vector<Doubt>& doubts() const { return doubts_; }
+  /// The run that shows why the search uses only short values. Null: there is none.
+  [[nodiscard]] const Record* refusal_of_long_values() const {
+    return takes_long_values_ ? nullptr : refusal_;
+  }
   [[nodiscard]] bool is_in_shard(const Point& point) const;
   /// Those that were tried, and all.
   [[nodiscard]] std::pair<std::uint64_t, std::uint64_t> count_points() const;
@@ -72,8 +76,10 @@ class Planner {
   std::uint64_t last_number_ = 0;
   std::uint64_t explorations_ = 0;
   bool has_begun_ = false;
+  std::size_t inherited_ = 0;  ///< the records from before that
   bool takes_long_values_ = false;
   std::uint32_t long_value_tries_ = 0;
+  const Record* refusal_ = nullptr;  ///< the latest of those tries that had no verdict
   Duration exploring_;
   Duration in_trials_;     ///< its part of that
   Duration in_vain_;       ///< its part in the runs that followed kQuietAfter without a new problem

@@ -96,19 +96,26 @@ Events Record::events_of(const Played& each, std::size_t count) const {
 }
 
 bool Record::has_doubt() const {
-  return std::ranges::any_of(played, [](const Played& each) { return !each.doubt.empty(); });
+  return was_cut_off || std::ranges::any_of(played, [](const Played& each) { return !each.doubt.empty(); });
+}
+
+bool Record::had_effect() const {
+  return std::ranges::any_of(
+      played, [](const Played& each) { return std::ranges::any_of(each.faults, &Injected::had_effect); });
+}
+
+bool Record::may_have_failed(const Played& each) const {
+  // A crash or an outage follows its cause at once. A wrong answer may lie unread for long.
+  return !std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
+    return symptom.kind == Symptom::Kind::kStop || (symptom.kind != Symptom::Kind::kLogLine &&
+                                                    (each.ended < symptom.since.value_or(symptom.at) ||
+                                                     (symptom.has_rounds && each.began > symptom.at)) &&
+                                                    &each != &played.back());
+  });
 }
 
 bool Record::has_passed(const Played& each) const {
-  // A crash or an outage follows its cause at once. A wrong answer may lie unread for long.
-  return is_decided() && each.is_whole && each.doubt.empty() &&
-         std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
-           return symptom.kind == Symptom::Kind::kStop ||
-                  (symptom.kind != Symptom::Kind::kLogLine &&
-                   (each.ended < symptom.since.value_or(symptom.at) ||
-                    (symptom.has_rounds && each.began > symptom.at)) &&
-                   &each != &played.back());
-         });
+  return is_decided() && each.is_whole && each.doubt.empty() && !may_have_failed(each);
 }
 
 static void json_fields(JsonFields& json, Injected& fault) {
@@ -176,6 +183,7 @@ static void json_fields(JsonFields& json, Record& record) {
   json.field("load", record.load);
   json.field("had_leader", record.had_leader);
   json.field_if_set("was_starved", record.was_starved);
+  json.field_if_set("was_stopped", record.was_stopped);
   json.field_if_set("was_cut_off", record.was_cut_off);
   std::vector<StoredRestart> restarts;
   restarts.reserve(record.restarts.size());

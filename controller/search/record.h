@@ -30,7 +30,7 @@ struct Played {
   Duration recovery;      ///< the longest of its rounds
   bool is_whole = false;  ///< the cluster recovered from its last round
   std::vector<Injected> faults = {};
-  std::string doubt = {};  ///< why a round of it was excused or inconclusive, in a run that did not fail
+  std::string doubt = {};  ///< why a round of it was excused or inconclusive, if it is blamed for no symptom
 };
 
 /// A point that nodes reached during a trial.
@@ -91,8 +91,11 @@ struct Record {
   Duration took;
   Duration load;
   bool had_leader = false;
-  bool was_starved = false;        ///< the controller often woke late
-  bool was_cut_off = false;        ///< it was killed, because the search's time was up
+  bool was_starved = false;  ///< the controller often woke late
+  /// An interrupt ended it, and nothing else speaks against it. It has not made all checks, so it is
+  /// undecided.
+  bool was_stopped = false;
+  bool was_cut_off = false;        ///< it ended before its trials were checked
   std::vector<Duration> restarts;  ///< from each restart of all nodes until a change was served
   std::string run;                 ///< its folder, from that of the search on; empty: it was not kept
   std::uint64_t bytes = 0;
@@ -102,6 +105,8 @@ struct Record {
   [[nodiscard]] bool failed() const { return verdict == report::RunVerdict::kInvalid; }
   [[nodiscard]] bool is_decided() const { return failed() || verdict == report::RunVerdict::kValid; }
   [[nodiscard]] bool has_doubt() const;
+  /// Whether any of its faults did.
+  [[nodiscard]] bool had_effect() const;
   [[nodiscard]] const Trial& trial_of(const Played& each) const { return job.trials.at(each.trial); }
   [[nodiscard]] std::string name_of(NodeId node) const {
     return node != kNoNode && node.value() <= node_names.size() ? node_names[node.value() - 1]
@@ -109,6 +114,7 @@ struct Record {
   }
   /// The first `count` of its faults, as a trial of their own.
   [[nodiscard]] Events events_of(const Played& each, std::size_t count = SIZE_MAX) const;
+  [[nodiscard]] bool may_have_failed(const Played& each) const;
   /// It was played to its end, and no symptom can be due to it.
   [[nodiscard]] bool has_passed(const Played& each) const;
 };

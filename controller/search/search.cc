@@ -33,6 +33,8 @@ constexpr Duration kRemindEvery = seconds(10);
 /// After the search's time, its last runs are told to end, and later killed.
 constexpr Duration kStopAfter = seconds(8);
 constexpr Duration kKillAfter = seconds(27);
+/// The exit code of an interrupted worker whose run has shown nothing.
+constexpr int kUnrecorded = 3;
 
 /// Workers that are forked later count in it too. It lasts as long as the process.
 std::atomic<std::uint64_t>* shared_counter() {
@@ -170,30 +172,35 @@ class Search {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (::getppid() != parent) ::_exit(1);
     const Record record = run_job(job, std::move(run), ledger_.folder().path(), ledger_.planner(), *faults_);
-    if (campaign::interrupted() && !record.failed() && !record.has_doubt()) ::_exit(0);
+    // A plan that must be played to its end gets another turn.
+    const bool is_fresh = job.explores && !is_repetition(job);
+    if (campaign::interrupted() && !record.failed() && !(is_fresh && record.had_effect()))
+      ::_exit(kUnrecorded);
     const Status written = ledger_.folder().write_record(record);
     if (!written.ok()) std::fprintf(stderr, "ordeal search: %s\n", written.error().message.c_str());
     ::_exit(written.ok() ? 0 : 1);
   }
 
   Status take_ended() {
+    int status = 0;
     const auto ended = std::ranges::find_if(
-        workers_, [](const auto& each) { return ::waitpid(each.first, nullptr, WNOHANG) != 0; });
+        workers_, [&](const auto& each) { return ::waitpid(each.first, &status, WNOHANG) != 0; });
     if (ended == workers_.end()) return {};
     const Job job = workers_.extract(ended).mapped();
+    if (WIFEXITED(status) && WEXITSTATUS(status) == kUnrecorded) return {};
     Result<Record> record = ledger_.folder().read_record(job.number);
     if (!record.ok()) {
-      if (told_to_stop_ && !(has_cut_off_ && job.explores)) return {};
+      if (told_to_stop_ && !job.explores) return {};
       Record lost;
       lost.job = job;
-      lost.was_cut_off = has_cut_off_;
+      lost.was_cut_off = true;
       lost.says = has_cut_off_ ? "their run had not ended when the search's time was up"
                                : "its worker process ended without a result, perhaps for lack of memory";
       lost.ended = os::now().wall;
       if (Status written = ledger_.folder().write_record(lost); !written.ok()) return written;
       record = std::move(lost);
     }
-    false_starts_ = record->load == Duration() && !record->was_cut_off ? false_starts_ + 1 : 0;
+    false_starts_ = record->load == Duration() && !told_to_stop_ ? false_starts_ + 1 : 0;
     const std::string says = record->says;
     if (record->was_starved) pacer_.starved();
     if (hooks_.recorded) hooks_.recorded(*record);

@@ -50,7 +50,7 @@ std::string Summary::conclusion() const {
 }
 
 std::string Summary::shortfall() const {
-  if (decided * 2 < runs) return "Too few runs had a verdict. The page lists the reasons.";
+  if (decided * 2 < runs - stopped) return "Too few runs had a verdict. The page lists the reasons.";
   if (decided < kDecidedMin) return "Too few runs took place. Search longer.";
   if (unclear > 0) return "An unclear trial may hide a failure. Read its run, or continue the search.";
   return points > 0 && points_tried == 0 ? "No point was tried. Search longer." : "";
@@ -86,6 +86,7 @@ Summary summarise(const Planner& planner) {
   for (const Record& record : planner.records()) {
     ++summary.runs;
     if (record.is_decided()) ++summary.decided;
+    if (record.was_stopped) ++summary.stopped;
     spans.emplace_back(record.ended - record.took, record.ended);
     summary.of_runs += record.took;
     if (!record.job.explores) summary.of_shrinking += record.took;

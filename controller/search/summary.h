@@ -12,6 +12,7 @@ namespace ordeal::search {
 struct Summary {
   std::uint64_t runs = 0;
   std::uint64_t decided = 0;       ///< of those: valid or invalid
+  std::uint64_t stopped = 0;       ///< of the others: the end of the search interrupted them
   std::uint64_t trials = 0;        ///< in the runs that explored
   std::uint64_t aimed_trials = 0;  ///< of those: a fault took effect at a point
   std::uint64_t points = 0;

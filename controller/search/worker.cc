@@ -91,6 +91,8 @@ class RunWatcher final : public campaign::Observer {
       std::fprintf(stderr, "ordeal search: %s\n", printable(text).c_str());
   }
 
+  [[nodiscard]] bool has_seen_faults() const { return counted_ > 0; }
+
   std::filesystem::path folder;
 
  private:
@@ -108,13 +110,13 @@ class ResultReader {
     record_.node_names = record_.job.base.system.node_names;
     const bool is_excused = result_.beyond_promise && result_.verdict.verdict == report::RunVerdict::kInvalid;
     record_.verdict = verdict::judge_answers(result_.verdict, is_excused);
+    record_.was_stopped = has_only_ended_early();
     if (!record_.is_decided() || !result_.verdict.vacuous.empty()) record_.says = why_no_proof(result_);
     const report::PhaseSpan* load = report::load_phase(result_.info);
     if (load != nullptr) {
       start_ = load->from;
       record_.load = load->to - load->from;
       if (!record_.job.trials.empty()) read_played();
-      if (!record_.failed()) read_doubts();
     }
     record_.had_leader = !result_.info.leaders.empty();
     record_.was_starved = result_.driver && result_.driver->wake.p99 > kLatenessMax;
@@ -124,12 +126,22 @@ class ResultReader {
     read_shapes();
     if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_);
     if (!record_.job.explores) return;
+    read_doubts();
     // Ignored: without the list, the run only reveals no points.
     auto calls = campaign::read_file_calls(result_.directory);
     read_sightings(calls.ok() ? *std::move(calls) : std::vector<env::FileCallCount>());
   }
 
  private:
+  /// After one interrupt, a run still heals, waits for the recovery and reads its data back.
+  [[nodiscard]] bool has_only_ended_early() const {
+    report::VerdictRecord rest = result_.verdict;
+    const auto interrupts =
+        std::erase_if(rest.vacuous, [](const VacuousReason& reason) { return reason.code == "interrupted"; });
+    return interrupts == 1 &&
+           verdict::judge_answers(rest, /*is_excused=*/false) == report::RunVerdict::kValid;
+  }
+
   /// The latest that had begun. Null: none had.
   [[nodiscard]] Played* played_at(Duration at) const {
     const auto later = std::ranges::upper_bound(record_.played, at, {}, &Played::began);
@@ -144,7 +156,7 @@ class ResultReader {
       if (end == round) continue;
       Played played{number % trials.size(), rounds[round].began - start_,
                     end < rounds.size() ? rounds[end].began - start_ : record_.load, Duration(),
-                    end <= rounds.size() && rounds[end - 1].recovered};
+                    end <= rounds.size() && rounds[end - 1].recovered && !record_.was_stopped};
       for (; round < std::min(end, rounds.size()); ++round) {
         const Duration over = rounds[round].recovered.value_or(start_ + record_.load);
         played.recovery = std::max(played.recovery, over - rounds[round].healed.value_or(over));
@@ -165,14 +177,25 @@ class ResultReader {
   void read_doubts() {
     // A single trial shows which faults the system never promised to survive.
     if (result_.beyond_promise && record_.job.trials.size() == 1) return;
-    // Any reason against a run makes its last round inconclusive, also one that concerns no trial.
-    const bool has_reason = !record_.is_decided() && !campaign::interrupted();
+    const bool has_reason = !record_.is_decided() && !record_.was_stopped;
     for (const report::RoundResult& round : result_.verdict.rounds) {
       Played* played = played_at(round.began - start_);
-      if (played != nullptr && round.outcome != report::RoundOutcome::kPassed &&
-          (has_reason || !round.recovered_in) && std::ranges::any_of(played->faults, &Injected::had_effect))
-        played->doubt = &round == &result_.verdict.rounds.back() && has_reason ? record_.says : round.why;
+      if (played == nullptr || round.outcome == report::RoundOutcome::kPassed ||
+          record_.may_have_failed(*played))
+        continue;
+      const auto struck_in_round = [&](const Injected& fault) {
+        return fault.had_effect && start_ + fault.at >= round.began && start_ + fault.at <= round.healed;
+      };
+      // Any reason against a run makes its last round inconclusive, also one that concerns no trial.
+      const bool is_last = &round == &result_.verdict.rounds.back();
+      const bool is_unclear = has_reason || !round.recovered_in ||
+                              (!is_last && std::ranges::any_of(played->faults, struck_in_round));
+      if (is_unclear && std::ranges::any_of(played->faults, &Injected::had_effect))
+        played->doubt = is_last && has_reason ? record_.says : round.why;
     }
+    // The final reads would have checked all of its trials.
+    record_.was_cut_off = campaign::interrupted() && has_reason && record_.had_effect();
+    if (record_.was_cut_off) record_.says = "their run was interrupted before it had checked them";
   }
 
   [[nodiscard]] bool had_effect(const report::FaultRecord& fault) const {
@@ -279,6 +302,7 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
     read_result(*result, planner, record);
   } else {
     record.says = result.error().message;
+    record.was_cut_off = watcher.has_seen_faults();
   }
   const bool crashed = std::ranges::count(record.symptoms, Symptom::Kind::kCrash, &Symptom::kind) > 0;
   if (job.tries_long_values() && record.verdict != report::RunVerdict::kValid && !crashed) {

@@ -146,6 +146,47 @@ TEST(SearchPlanner, ARepetitionWhoseFaultsHadNoEffectClearsNoDoubt) {
   EXPECT_EQ(planner.doubts().front().text(), "pause: no recovery was seen");
 }
 
+TEST(SearchPlanner, ARepetitionInWhichOneKindOfFaultMissedClearsNoDoubt) {
+  Planner planner(imagined_scope(), {});
+  Job job = job_of({kPause});
+  job.trials[0].events = followed_by(job.trials[0].events, job_of({kKill}).trials[0].events);
+  Record record = imagine(job, kNoBug);
+  record.played[0].doubt = "no recovery was seen";
+  planner.add({record});
+  Record again = imagine(planner.next({}), kNoBug);
+  again.played[0].faults[1].had_effect = false;
+  planner.add({again});
+  EXPECT_THAT(planner.doubts(), SizeIs(1));
+}
+
+TEST(SearchPlanner, AFailureClearsOnlyTheUnclearTrialsThatItsRunReached) {
+  Planner planner(imagined_scope(), {});
+  Record lost;
+  lost.job = job_of({kKill, kPause});
+  lost.was_cut_off = true;
+  lost.says = "no result";
+  planner.add({lost});
+  planner.add({imagine(planner.next({}), after(kKill))});
+  ASSERT_THAT(planner.doubts(), SizeIs(1));
+  EXPECT_EQ(planner.doubts().front().text(), "pause: no result");
+}
+
+TEST(SearchPlanner, ContinuingGivesAnUnclearTrialNewRepetitions) {
+  Planner first(imagined_scope(), {});
+  const auto stay_unclear = [](const Job& job) {
+    Record record = imagine(job, kNoBug);
+    record.played[0].doubt = "no recovery was seen";
+    return record;
+  };
+  first.add({stay_unclear(job_of({kPause}))});
+  explore(first, 2, stay_unclear);
+  ASSERT_FALSE(is_repetition(first.next({})));
+  Planner second(imagined_scope(), {});
+  second.add({first.records().begin(), first.records().end()});
+  explore(second, 1, kNoBug);
+  EXPECT_THAT(second.doubts(), SizeIs(0));
+}
+
 TEST(SearchPlanner, AFailureWithoutTheFaultsOfAProblemIsACandidateOfItsOwn) {
   Planner planner(imagined_scope(), {});
   planner.add({imagine(job_of({kPowerOfAll}), kAnyFault)});

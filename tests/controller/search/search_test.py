@@ -187,8 +187,35 @@ class KilledSearch(Search):
         os.kill(descendants(process.pid)[0], signal.SIGKILL)
         self.wait_for(process, lambda: list(self.top.glob("store/search/*/*/runs/*.json")))
         process.send_signal(signal.SIGINT)
-        self.assertIn("1 proved nothing", process.communicate(timeout=120)[0])
+        output = process.communicate(timeout=120)[0]
+        self.assertRegex(output, r"\d proved nothing")
+        self.assertRegex(output, r"(?m)^unclear: .*worker process ended without a result")
         self.assertEqual(process.returncode, 2)
+
+    def interrupted_after_a_fault(self, end_the_run):
+        def has_healed():
+            histories = self.top.glob("store/search/*/*/kept/*/2*/history.jsonl")
+            return any('"type":"ok","f":"stop-' in file.read_text() for file in histories)
+
+        process = self.start(*self.arguments("plain", "1h"))
+        self.wait_for(process, has_healed)
+        worker = descendants(process.pid)[0]
+        end_the_run(worker)
+        process.send_signal(signal.SIGINT)
+        return process.communicate(timeout=120)[0]
+
+    def test_an_interrupted_run_is_recorded_and_not_unclear_if_it_has_read_its_data(self):
+        output = self.interrupted_after_a_fault(lambda worker: None)
+        self.assertRegex(output, r"(?m)^No verdict in .* 1 run \(1 proved nothing\), [1-9]")
+        self.assertNotIn("unclear", output)
+
+    def test_a_run_that_skipped_its_final_reads_is_unclear(self):
+        def interrupt_twice(worker):
+            # Two signals of one kind may arrive as one.
+            for number in signal.SIGSTOP, signal.SIGINT, signal.SIGTERM, signal.SIGCONT:
+                os.kill(worker, number)
+
+        self.assertRegex(self.interrupted_after_a_fault(interrupt_twice), r"(?m)^unclear: .*was interrupted")
 
 
 class ShortSearch(Search):
