@@ -60,10 +60,13 @@ class CallerView {
     std::optional<FileId> file;
   };
 
-  [[nodiscard]] Found by_link(const std::string& link) const {
-    const std::string path = path_in_caller(link);
+  /// `target`: of its link in /proc.
+  [[nodiscard]] Found by_descriptor(int descriptor, const std::string& target) const {
+    const std::string path = without_root(target);
     struct stat status {};
-    if (!path.starts_with('/') || stat(link.c_str(), &status) != 0 || !file_or_folder(status)) return {};
+    if (!path.starts_with('/') || stat(descriptor_link(call_, descriptor).c_str(), &status) != 0 ||
+        !file_or_folder(status))
+      return {};
     // This is how Linux shows a file that was made with O_TMPFILE, and may yet get a name.
     const bool is_deleted =
         status.st_nlink == 0 && !path.ends_with(fmt::format("/#{} (deleted)", status.st_ino));
@@ -84,9 +87,12 @@ class CallerView {
   }
 
  private:
-  [[nodiscard]] std::string path_in_caller(const std::string& link) const {
-    const std::string path = link_target(AT_FDCWD, link);
+  [[nodiscard]] std::string without_root(const std::string& path) const {
     return path.starts_with(root_) ? path.substr(root_.size()) : path;
+  }
+
+  [[nodiscard]] std::string path_in_caller(const std::string& link) const {
+    return without_root(link_target(AT_FDCWD, link));
   }
 
   const FileCall& call_;
@@ -177,7 +183,21 @@ std::string_view FileCall::name() const {
   }
 }
 
-FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::string_view root) {
+std::string DescriptorLinks::target(pid_t thread, int descriptor) {
+  constexpr std::size_t kFoldersMax = 256;
+  const std::string name = std::to_string(descriptor);
+  // The folder of a thread that has ended is empty, also if another thread has its number now.
+  if (const auto known = folders_.find(thread); known != folders_.end()) {
+    if (std::string target = link_target(known->second.get(), name); !target.empty()) return target;
+  }
+  if (folders_.size() >= kFoldersMax) folders_.clear();
+  os::Fd& folder = folders_[thread];
+  folder = os::Fd(open(fmt::format("/proc/{}/fd", thread).c_str(), O_PATH | O_CLOEXEC));
+  return link_target(folder.get(), name);
+}
+
+FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::string_view root,
+                        DescriptorLinks& links) {
   const os::FilteredCall& filtered = os::filtered_call(static_cast<std::uint32_t>(seen.data.nr));
   FileCall call{seen, filtered.kind};
   const CallerView view(call, data, root);
@@ -188,7 +208,11 @@ FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::st
                               call.kind == FileCallKind::kSpace;
     found = view.by_path(descriptor_of(call), call.argument(filtered.path), follows_link);
   } else if (filtered.descriptor != os::FilteredCall::kNone) {
-    found = view.by_link(descriptor_link(call, descriptor_of(call)));
+    constexpr std::string_view kSocket = "socket:[";
+    const std::string target = links.target(call.thread(), descriptor_of(call));
+    if (target.starts_with(kSocket))
+      call.socket = std::strtoull(target.c_str() + kSocket.size(), nullptr, 10);
+    found = view.by_descriptor(descriptor_of(call), target);
   }
   if (call.kind == FileCallKind::kRename) {
     const bool has_folder = filtered.descriptor != os::FilteredCall::kNone;
@@ -199,6 +223,16 @@ FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::st
   call.file = found.file;
   if (call.kind == FileCallKind::kSyncMap) read_synced_mappings(call, data, root);
   return call;
+}
+
+std::vector<iovec> buffers_of_write(const FileCall& call) {
+  const int number = call.seen.data.nr;
+  const auto count = static_cast<std::size_t>(call.argument(2));
+  if (number == SYS_write || number == SYS_pwrite64) return {in_caller(call.argument(1), count)};
+  if (number != SYS_writev && number != SYS_pwritev && number != SYS_pwritev2) return {};
+  std::vector<iovec> buffers(std::min<std::size_t>(count, IOV_MAX));
+  read_memory(call, call.argument(1), buffers.data(), buffers.size() * sizeof(iovec));
+  return buffers;
 }
 
 WriteRange range_of_write(const FileCall& call) {
@@ -213,15 +247,9 @@ WriteRange range_of_write(const FileCall& call) {
   if (struct stat status{};
       range.appends && stat(descriptor_link(call, descriptor_of(call)).c_str(), &status) == 0)
     range.offset = status.st_size;
-  const auto count = static_cast<std::size_t>(call.argument(2));
-  if (number == SYS_write || number == SYS_pwrite64) {
-    range.buffers = {in_caller(call.argument(1), count)};
-  } else if (number == SYS_writev || number == SYS_pwritev || number == SYS_pwritev2) {
-    range.buffers.resize(std::min<std::size_t>(count, IOV_MAX));
-    read_memory(call, call.argument(1), range.buffers.data(), range.buffers.size() * sizeof(iovec));
-  } else {
+  range.buffers = buffers_of_write(call);
+  if (number == SYS_sendfile || number == SYS_splice || number == SYS_copy_file_range)
     range.size = std::clamp<std::int64_t>(call.argument(number == SYS_sendfile ? 3 : 4), 0, INT32_MAX);
-  }
   for (const iovec& buffer : range.buffers)
     range.size += static_cast<std::int64_t>(std::min<std::size_t>(buffer.iov_len, INT32_MAX));
   range.offset = std::min<std::int64_t>(range.offset, INT64_MAX - range.size);

@@ -9,6 +9,7 @@
 #include <sys/uio.h>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -26,7 +27,8 @@ struct FileCall {
   std::string old_path = {};  ///< of a rename, likewise
   /// The file or folder that the call is about. None: it does not exist yet, or is of another type.
   std::optional<FileId> file = {};
-  int open_flags = 0;                                    ///< of kOpen
+  ino_t socket = 0;    ///< of a write or a send. 0: its descriptor is not a socket
+  int open_flags = 0;  ///< of kOpen
   std::vector<std::pair<ino_t, ByteRange>> mapped = {};  ///< of kSyncMap: the parts of files that it covers
 
   [[nodiscard]] pid_t thread() const { return static_cast<pid_t>(seen.pid); }
@@ -37,8 +39,19 @@ struct FileCall {
   [[nodiscard]] std::string_view name() const;
 };
 
+/// Keeps /proc/THREAD/fd open, because most calls need nothing but one link in it.
+class DescriptorLinks {
+ public:
+  /// Empty: the thread has no such descriptor.
+  [[nodiscard]] std::string target(pid_t thread, int descriptor);
+
+ private:
+  std::map<pid_t, os::Fd> folders_;
+};
+
 /// `root`: what this process reads as /proc/PID/root of the node, without a slash at the end.
-[[nodiscard]] FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::string_view root);
+[[nodiscard]] FileCall read_file_call(const seccomp_notif& seen, const DataRoot& data, std::string_view root,
+                                      DescriptorLinks& links);
 
 /// What a write is about to do, if it comes now.
 struct WriteRange {
@@ -51,6 +64,7 @@ struct WriteRange {
   std::vector<iovec> buffers = {};
 };
 [[nodiscard]] WriteRange range_of_write(const FileCall& call);
+[[nodiscard]] std::vector<iovec> buffers_of_write(const FileCall& call);
 /// Whether the call waits until the data of one file or folder is on the disk.
 [[nodiscard]] bool waits_for_disk(const FileCall& call);
 /// A process, and the number of one of its descriptors.

@@ -184,7 +184,7 @@ void FileCallListener::take_call() {
     if (ring_ == Ring::kUnused) ring_ = has_started_ ? Ring::kAllowed : Ring::kRefused;
     if (ring_ == Ring::kRefused) return os::answer_file_call(calls_.get(), seen.id, -EPERM);
   }
-  FileCall call = read_file_call(seen, data_, root_);
+  FileCall call = read_file_call(seen, data_, root_, links_);
   const MonotonicTime now = os::monotonic_now();
   if (const std::string_view name = call.name(); !name.empty()) {
     const FilePoint point =
@@ -206,7 +206,7 @@ bool FileCallListener::has_sent_unsynced() const {
 
 bool FileCallListener::hold_send(FileCall& call, MonotonicTime now) {
   const std::optional<Send> send =
-      holds_.sends.empty() && !holds_.lists_sends ? std::nullopt : read_send(call);
+      holds_.sends.empty() && !holds_.lists_sends ? std::nullopt : sends_.read(call);
   if (!send) return false;
   if (holds_.lists_sends) points_.count(send_points_.name(*send, now), now - *load_start_);
   for (const WantedSend& wanted : holds_.sends) {
@@ -288,7 +288,7 @@ void FileCallListener::release(const std::function<bool(const Waiting&)>& is_due
     }
     const std::optional<CallFate> fate = faults_.judge(waiting.call, os::monotonic_now(), false);
     // Other threads may have changed what its paths stand for.
-    judge(read_file_call(waiting.call.seen, data_, root_), fate);
+    judge(read_file_call(waiting.call.seen, data_, root_, links_), fate);
   }
 }
 

@@ -129,6 +129,8 @@ class FileCallListener {
   os::Fd calls_;       ///< its seccomp listener
   std::string root_;   ///< as for read_file_call
   std::list<Waiting> waiting_;
+  DescriptorLinks links_;
+  SendReader sends_;
   CallPoints points_;
   SendPoints send_points_;
   CallFaults faults_;

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <string_view>
+#include <vector>
 
 namespace ordeal::agent {
 namespace {
@@ -20,6 +22,10 @@ ByteRange next_data(const os::Fd& file, ByteRange range) {
   if (from < 0) from = errno == ENXIO ? range.to : range.from;
   from = std::min(from, range.to);
   return {from, from + std::min(range.to - from, kExtentBytesMax)};
+}
+
+bool is_all_zeros(std::string_view bytes) {
+  return bytes.empty() || (bytes.front() == '\0' && bytes.starts_with(bytes.substr(1)));
 }
 
 }  // namespace
@@ -70,8 +76,9 @@ void OldBytes::split(std::int64_t at) {
 }
 
 void OldBytes::save(const os::Fd& file, ByteRange range) {
-  // Space that is only allocated counts as data once it is cached, so to read ahead would never reach a hole.
-  if (range.to - range.from > kExtentBytesMax) posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
+  // Space that is only allocated counts as data once it is cached. A read makes the kernel read ahead, so the
+  // holes must be found before the first one.
+  std::vector<ByteRange> pieces;
   for (std::int64_t at = range.from; at < range.to;) {
     const auto next = extents_.upper_bound(at);
     if (next != extents_.begin() && std::prev(next)->second.to > at) {
@@ -81,8 +88,13 @@ void OldBytes::save(const os::Fd& file, ByteRange range) {
     const ByteRange data =
         next_data(file, {at, next == extents_.end() ? range.to : std::min(range.to, next->first)});
     add_zeros({at, data.from});
-    insert(data.from, {data.to, read_padded(file, data.from, data.to - data.from)});
+    pieces.push_back(data);
     at = data.to;
+  }
+  if (pieces.size() > 1) posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
+  for (const auto [from, to] : pieces) {
+    std::string bytes = read_padded(file, from, to - from);
+    insert(from, {to, is_all_zeros(bytes) ? std::string() : std::move(bytes)});
   }
 }
 

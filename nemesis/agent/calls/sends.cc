@@ -19,7 +19,7 @@ constexpr std::size_t kFirstBytesMax = 256;
 
 /// Where a datagram goes, and the buffers of any send.
 std::vector<iovec> read_message(const FileCall& call, sockaddr_in6& to) {
-  if (call.kind == FileCallKind::kWrite) return range_of_write(call).buffers;
+  if (call.kind == FileCallKind::kWrite) return buffers_of_write(call);
   const auto read_address = [&](std::int64_t address, std::size_t size) {
     if (to.sin6_family == AF_UNSPEC) read_memory(call, address, &to, std::min(size, sizeof to));
   };
@@ -78,15 +78,29 @@ FilePoint SendPoints::name(const Send& send, MonotonicTime now) {
           patterns_.contains(pattern) ? std::move(pattern) : ""};
 }
 
-std::optional<Send> read_send(const FileCall& call) {
-  if (call.file || (call.kind != FileCallKind::kWrite && call.kind != FileCallKind::kSend))
-    return std::nullopt;
+SendReader::Ends SendReader::ends_of(const FileCall& call) {
+  constexpr std::size_t kConnectionsMax = 4096;
+  if (const auto known = connections_.find(call.socket); known != connections_.end()) return known->second;
   const os::Fd socket = borrow_descriptor(call);
-  sockaddr_in6 own{};
-  sockaddr_in6 far{};
-  socklen_t size = sizeof own;
-  if (getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own), &size) != 0) return std::nullopt;
-  getpeername(socket.get(), reinterpret_cast<sockaddr*>(&far), &(size = sizeof far));
+  Ends ends;
+  socklen_t size = sizeof ends.own;
+  getsockname(socket.get(), reinterpret_cast<sockaddr*>(&ends.own), &size);
+  const bool is_connected =
+      getpeername(socket.get(), reinterpret_cast<sockaddr*>(&ends.far), &(size = sizeof ends.far)) == 0;
+  int type = 0;
+  getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &(size = sizeof type));
+  if (connections_.size() >= kConnectionsMax) connections_.clear();
+  // Another thread may have given the descriptor to another socket meanwhile.
+  if (is_connected && type == SOCK_STREAM && status_of(socket).st_ino == call.socket)
+    connections_.emplace(call.socket, ends);
+  return ends;
+}
+
+std::optional<Send> SendReader::read(const FileCall& call) {
+  if (call.socket == 0 || (call.kind != FileCallKind::kWrite && call.kind != FileCallKind::kSend))
+    return std::nullopt;
+  auto [own, far] = ends_of(call);
+  if (own.sin6_family == AF_UNSPEC) return std::nullopt;
   const std::vector<iovec> buffers = read_message(call, far);
   if (far.sin6_family != AF_INET && far.sin6_family != AF_INET6) return std::nullopt;
   // Both families have the port in one place, and IPv4 has its address behind it.

@@ -6,8 +6,10 @@
 #include "nemesis/agent/calls/file_call.h"
 #include "nemesis/faults/file_point.h"
 
+#include <netinet/in.h>
 #include <boost/json/value.hpp>
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -25,8 +27,21 @@ struct Send {
   [[nodiscard]] std::string address() const;
   [[nodiscard]] std::string peer() const { return with_port(address(), port); }
 };
-/// None: the call sends nothing to another machine.
-[[nodiscard]] std::optional<Send> read_send(const FileCall& call);
+
+class SendReader {
+ public:
+  /// None: the call sends nothing to another machine.
+  [[nodiscard]] std::optional<Send> read(const FileCall& call);
+
+ private:
+  struct Ends {
+    sockaddr_in6 own{};
+    sockaddr_in6 far{};
+  };
+  [[nodiscard]] Ends ends_of(const FileCall& call);
+
+  std::map<ino_t, Ends> connections_;  ///< A stream keeps its ends, and to ask for them takes six calls.
+};
 
 /// A pattern for `begins` with the first words of a message, which often tell its kind: `*type*vote*term`.
 /// Empty: it is not text.
