@@ -174,7 +174,8 @@ class Search {
     const Record record = run_job(job, std::move(run), ledger_.folder().path(), ledger_.planner(), *faults_);
     // A plan that must be played to its end gets another turn.
     const bool is_fresh = job.explores && !is_repetition(job);
-    if (campaign::interrupted() && !record.failed() && !(is_fresh && record.had_effect()))
+    if (campaign::interrupted() && !record.failed() &&
+        !(is_fresh && (record.had_effect() || record.was_cut_off)))
       ::_exit(kUnrecorded);
     const Status written = ledger_.folder().write_record(record);
     if (!written.ok()) std::fprintf(stderr, "ordeal search: %s\n", written.error().message.c_str());

@@ -9,6 +9,7 @@
 #include "controller/campaign/log_lines.h"
 #include "controller/search/symptoms.h"
 #include "controller/store/document.h"
+#include "controller/store/store.h"
 #include "controller/timeline/effects.h"
 #include "controller/verdict/decide.h"
 #include "os/clocks.h"
@@ -91,7 +92,11 @@ class RunWatcher final : public campaign::Observer {
       std::fprintf(stderr, "ordeal search: %s\n", printable(text).c_str());
   }
 
-  [[nodiscard]] bool has_seen_faults() const { return counted_ > 0; }
+  [[nodiscard]] bool has_history() const {
+    std::error_code error;
+    return !folder.empty() && std::filesystem::file_size(folder / report::file_names::kHistory, error) > 0 &&
+           !error;
+  }
 
   std::filesystem::path folder;
 
@@ -302,7 +307,7 @@ Record run_job(const Job& job, campaign::CampaignOptions run, const std::filesys
     read_result(*result, planner, record);
   } else {
     record.says = result.error().message;
-    record.was_cut_off = watcher.has_seen_faults();
+    record.was_cut_off = watcher.has_history();
   }
   const bool crashed = std::ranges::count(record.symptoms, Symptom::Kind::kCrash, &Symptom::kind) > 0;
   if (job.tries_long_values() && record.verdict != report::RunVerdict::kValid && !crashed) {

@@ -215,7 +215,7 @@ class KilledSearch(Search):
             for number in signal.SIGSTOP, signal.SIGINT, signal.SIGTERM, signal.SIGCONT:
                 os.kill(worker, number)
 
-        self.assertRegex(self.interrupted_after_a_fault(interrupt_twice), r"(?m)^unclear: .*was interrupted")
+        self.assertRegex(self.interrupted_after_a_fault(interrupt_twice), r"(?m)^unclear: ")
 
 
 class ShortSearch(Search):
