@@ -272,10 +272,11 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
   for (const Problem& problem : problems_) {
     for (const Route& route : problem.routes) {
       const Shrunk& shrunk = route.shrunk;
-      // A plan that fails is worth its shrinking. One that has passed, or that nobody asks for, can wait.
+      // To repeat a problem tells more than to shrink one. But a plan that keeps passing can wait, and so can
+      // one that nobody asks for.
       const std::size_t waits = route.known ? 999 : &route == &problem.main() ? 0 : 9;
-      const std::pair turn(shrunk.keys.size() * (shrunk.has_repeated ? 1 : 3) + waits,
-                           experience_.times_of_rarest(shrunk.events()));
+      const std::size_t steps = shrunk.has_repeated ? shrunk.keys.size() + 3 : shrunk.keys.size() * 2;
+      const std::pair turn(steps + waits, experience_.times_of_rarest(shrunk.events()));
       if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
       // Only its shrunk name can show that a failure is a known one.
