@@ -55,7 +55,7 @@ bool looks_like_time_or_id(std::string_view text) {
   std::string shape(text);
   std::ranges::replace_if(
       shape, [](char c) { return c >= '0' && c <= '9'; }, '0');
-  return shape.find("0000-00-00") != std::string::npos || shape.find("00:00:00") != std::string::npos ||
+  return shape.find("0000-00-00") != std::string::npos || shape.find("0:00:00") != std::string::npos ||
          has_run(text, kDecimalDigits, 9) || has_run(text, kHexDigits, 12);
 }
 

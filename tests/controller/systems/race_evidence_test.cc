@@ -33,6 +33,13 @@ TEST(RowChanges, NumbersHaveStepsAndTimesDoNotCount) {
             (std::map<std::string, Texts>{{"sum", {"+0.2"}}, {"paid_at", {"not null"}}, {"note", {"null"}}}));
 }
 
+TEST(RowChanges, ATimeOfDayDoesNotCountInTheMorningEither) {
+  const auto change = reading_of(R"([{"id": 1, "seen": "9:41:07", "n": 1}])",
+                                 R"([{"id": 1, "seen": "9:41:08", "n": 2}])")
+                          .change.at("read");
+  EXPECT_EQ(change.changes, (std::map<std::string, Texts>{{"n", {"+1"}}}));
+}
+
 TEST(RowChanges, ALargeBalanceHasAStepButATimeInDigitsHasNone) {
   const auto change =
       reading_of(
