@@ -21,7 +21,8 @@ Value::Map route_value(const search::Found& route) {
   const auto count = JsonFields::value_of<std::uint64_t>;
   return {{"command", route.command},          {"failed", count(route.repeats.failed)},
           {"runs", count(route.repeats.runs)}, {"confirmed", route.confirmed},
-          {"sentence", route.sentence},        {"log_lines", JsonFields::value_of(route.log_lines)}};
+          {"sentence", route.sentence},        {"log_lines", JsonFields::value_of(route.log_lines)},
+          {"repeated", route.has_repeated}};
 }
 
 /// A shard's record is input, and must not lead out of its store.

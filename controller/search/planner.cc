@@ -25,6 +25,12 @@ Duration likely_time_of(const Job& job, const Experience& experience) {
   return length * job.times + experience.overhead();
 }
 
+/// A list of mostly unrepeated problems tells little. New ones keep coming, so the aim is above a half.
+bool lags_in_repeating(const std::vector<Problem>& problems) {
+  const auto has_repeated = [](const Problem& problem) { return problem.main().shrunk.has_repeated; };
+  return std::ranges::count_if(problems, has_repeated) * 5 < std::ssize(problems) * 3;
+}
+
 /// Swarm testing: a bug that one kind of fault shows at once cannot end the runs that lack this kind.
 Repertoire draw_swarm(const Repertoire& all, bool restarts, Rng& rng) {
   std::map<std::string, bool> kinds;
@@ -251,9 +257,20 @@ std::optional<Job> Planner::next_repetition(const std::vector<Job>& running) con
   return std::nullopt;
 }
 
-/// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets up
-/// to half while no new problem appears, and once every point was tried. The problems take turns, and those
-/// with the rarest faults begin, because further trials are the least likely to meet them again.
+/// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets a
+/// third while many problems were never repeated. It gets up to half while no new problem appears, and once
+/// every point was tried.
+Duration Planner::time_for_shrinking() const {
+  const auto [tried, points] = count_points();
+  if (points > 0 && tried == points) return exploring_;
+  const Duration usual = lags_in_repeating(problems_)
+                             ? exploring_ / 2
+                             : std::clamp(in_trials_ * 8 / 5 - exploring_, exploring_ / 12, exploring_ / 4);
+  return std::min(exploring_, usual + in_vain_ * 3 / 4);
+}
+
+/// The problems take turns, and those with the rarest faults begin, because further trials are the least
+/// likely to meet them again.
 std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) const {
   Duration spent = shrinking_;
   std::set<std::uint64_t> keys;
@@ -262,20 +279,17 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
     keys.insert(job.key());
     spent += likely_time_of(job, experience_);
   }
-  const auto [tried, points] = count_points();
-  const Duration beside_trials = std::clamp(in_trials_ * 8 / 5 - exploring_, exploring_ / 12, exploring_ / 4);
-  const Duration allowed =
-      points > 0 && tried == points ? exploring_ : std::min(exploring_, beside_trials + in_vain_ * 3 / 4);
+  const bool lags = lags_in_repeating(problems_);
   const Job* first = nullptr;
   std::pair least(SIZE_MAX, UINT32_MAX);
   bool is_urgent = false;
   for (const Problem& problem : problems_) {
     for (const Route& route : problem.routes) {
       const Shrunk& shrunk = route.shrunk;
-      // To repeat a problem tells more than to shrink one. But a plan that keeps passing can wait, and so can
-      // one that nobody asks for.
+      // A plan that fails is worth its shrinking. One that has passed, or that nobody asks for, can wait.
       const std::size_t waits = route.known ? 999 : &route == &problem.main() ? 0 : 9;
-      const std::size_t steps = shrunk.has_repeated ? shrunk.keys.size() + 3 : shrunk.keys.size() * 2;
+      const std::size_t steps =
+          shrunk.has_repeated ? shrunk.keys.size() + (lags ? 5 : 0) : shrunk.keys.size() * 3;
       const std::pair turn(steps + waits, experience_.times_of_rarest(shrunk.events()));
       if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
@@ -285,8 +299,8 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
     }
   }
   if (first == nullptr) return std::nullopt;
-  const bool has_time =
-      is_urgent || spent < kFirstShrinking || spent + likely_time_of(*first, experience_) <= allowed;
+  const bool has_time = is_urgent || spent < kFirstShrinking ||
+                        spent + likely_time_of(*first, experience_) <= time_for_shrinking();
   return has_time ? std::optional(*first) : std::nullopt;
 }
 

@@ -1,4 +1,4 @@
-ordeal_test(search_test SOURCES parts_test.cc planner_test.cc DEPS ordeal::search fmt::fmt)
+ordeal_test(search_test SOURCES doubts_test.cc parts_test.cc planner_test.cc DEPS ordeal::search fmt::fmt)
 if(ORDEAL_ROCKSDB)
   set(script python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/search_test.py)
   ordeal_add_test(NAME search_run_test COMMAND ${script} FileCalls KilledSearch JudgedRounds)

@@ -3,7 +3,7 @@
 #include "controller/search/planner.h"
 #include "controller/search/edits.h"
 #include "controller/search/summary.h"
-#include "tests/controller/search/imagined_system.h"
+#include "tests/controller/search/imagined_search.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -22,41 +22,6 @@ using ::testing::HasSubstr;
 using ::testing::SizeIs;
 using ::testing::UnorderedElementsAre;
 using namespace imagined;
-
-Scope imagined_scope() {
-  Plan base = default_plan();
-  base.nodes = 3;
-  return {{Job{0, true, base, {}}.plan()}, {{kKill, kPowerOfAll, kPause, {"partition", "halves", ""}}}};
-}
-
-/// With one trial for each request.
-Job job_of(const std::vector<FaultRequest>& requests) {
-  Job job{1, true, imagined_scope().bases.front(), {}};
-  for (const FaultRequest& request : requests) {
-    job.trials.push_back({{{Duration(), kBrief, request}}});
-    job.trials.back().events.front().round = 1;
-  }
-  return job;
-}
-
-void explore(Planner& planner, int runs, const std::function<Record(const Job&)>& run) {
-  for (int i = 0; i < runs; ++i) {
-    const Job job = planner.next({});
-    const Status fits = check_plan(job.plan());
-    ASSERT_TRUE(fits.ok()) << fits.error().message;
-    planner.add({run(job)});
-  }
-}
-
-void explore(Planner& planner, int runs, const Bug& bug) {
-  explore(planner, runs, [&](const Job& job) { return imagine(job, bug); });
-}
-
-std::vector<std::string> sentences(const Planner& planner) {
-  std::vector<std::string> all;
-  for (const Problem& problem : planner.problems()) all.push_back(problem.main().sentence());
-  return all;
-}
 
 TEST(SearchPlanner, TriesEveryPointOfACorrectSystemWithEveryAction) {
   Planner planner(imagined_scope(), {});
@@ -106,85 +71,6 @@ TEST(SearchPlanner, OpensWithEachFailingCallAtEachNodeAndCutsOfTheLeader) {
   });
   EXPECT_THAT(calls, SizeIs(4 * 3 * 2));
   EXPECT_THAT(cuts, ElementsAre("inbound in set", "outbound in set"));
-}
-
-TEST(SearchPlanner, PlaysAnUnclearTrialAgainAlone) {
-  for (const bool stays_unclear : {false, true}) {
-    Planner planner(imagined_scope(), {});
-    explore(planner, 10, kNoBug);
-    ASSERT_EQ(summarise(planner).exit_code(), 0);
-    Record record = imagine(job_of({kKill, kPause, kKill}), kNoBug);
-    record.played[1].doubt = "Ordeal itself was stalled";
-    planner.add({*parse_record(print_record(record), std::nullopt)});
-    EXPECT_THAT(summarise(planner).text(), ::testing::StartsWith("No verdict"));
-    int repetitions = 0;
-    explore(planner, 4, [&](const Job& job) {
-      Record again = imagine(job, kNoBug);
-      if (job.plan().fault_events != job_of({kPause}).plan().fault_events) return again;
-      ++repetitions;
-      again.played[0].doubt = stays_unclear ? "no recovery was seen" : "";
-      return again;
-    });
-    EXPECT_EQ(repetitions, stays_unclear ? 2 : 1);
-    EXPECT_EQ(summarise(planner).exit_code(), stays_unclear ? 2 : 0);
-    ASSERT_THAT(planner.doubts(), SizeIs(stays_unclear ? 1 : 0));
-    if (stays_unclear) {
-      EXPECT_EQ(planner.doubts().front().text(), "pause: no recovery was seen");
-    }
-  }
-}
-
-TEST(SearchPlanner, ARepetitionWhoseFaultsHadNoEffectClearsNoDoubt) {
-  Planner planner(imagined_scope(), {});
-  Record record = imagine(job_of({kPause}), kNoBug);
-  record.played[0].doubt = "no recovery was seen";
-  planner.add({record});
-  Record again = imagine(planner.next({}), kNoBug);
-  again.played[0].faults[0].had_effect = false;
-  planner.add({again});
-  ASSERT_THAT(planner.doubts(), SizeIs(1));
-  EXPECT_EQ(planner.doubts().front().text(), "pause: no recovery was seen");
-}
-
-TEST(SearchPlanner, ARepetitionInWhichOneKindOfFaultMissedClearsNoDoubt) {
-  Planner planner(imagined_scope(), {});
-  Job job = job_of({kPause});
-  job.trials[0].events = followed_by(job.trials[0].events, job_of({kKill}).trials[0].events);
-  Record record = imagine(job, kNoBug);
-  record.played[0].doubt = "no recovery was seen";
-  planner.add({record});
-  Record again = imagine(planner.next({}), kNoBug);
-  again.played[0].faults[1].had_effect = false;
-  planner.add({again});
-  EXPECT_THAT(planner.doubts(), SizeIs(1));
-}
-
-TEST(SearchPlanner, AFailureClearsOnlyTheUnclearTrialsThatItsRunReached) {
-  Planner planner(imagined_scope(), {});
-  Record lost;
-  lost.job = job_of({kKill, kPause});
-  lost.was_cut_off = true;
-  lost.says = "no result";
-  planner.add({lost});
-  planner.add({imagine(planner.next({}), after(kKill))});
-  ASSERT_THAT(planner.doubts(), SizeIs(1));
-  EXPECT_EQ(planner.doubts().front().text(), "pause: no result");
-}
-
-TEST(SearchPlanner, ContinuingGivesAnUnclearTrialNewRepetitions) {
-  Planner first(imagined_scope(), {});
-  const auto stay_unclear = [](const Job& job) {
-    Record record = imagine(job, kNoBug);
-    record.played[0].doubt = "no recovery was seen";
-    return record;
-  };
-  first.add({stay_unclear(job_of({kPause}))});
-  explore(first, 2, stay_unclear);
-  ASSERT_FALSE(is_repetition(first.next({})));
-  Planner second(imagined_scope(), {});
-  second.add({first.records().begin(), first.records().end()});
-  explore(second, 1, kNoBug);
-  EXPECT_THAT(second.doubts(), SizeIs(0));
 }
 
 TEST(SearchPlanner, AFailureWithoutTheFaultsOfAProblemIsACandidateOfItsOwn) {
@@ -320,7 +206,7 @@ TEST(SearchPlanner, AnEasyBugBansNoKindOfFault) {
   EXPECT_THAT(had_pause, ElementsAre(false, true));
 }
 
-TEST(SearchPlanner, ShrinksForAFifthOfTheTimeWhilePointsAreUntried) {
+TEST(SearchPlanner, TriesToRepeatForAThirdOfTheTimeWhileNoProblemRepeats) {
   Planner planner(imagined_scope(), {});
   int bugs = 0;
   explore(planner, 100, [&](const Job& job) {
@@ -331,7 +217,7 @@ TEST(SearchPlanner, ShrinksForAFifthOfTheTimeWhilePointsAreUntried) {
   });
   const Summary summary = summarise(planner);
   ASSERT_LT(summary.points_tried, summary.points);
-  EXPECT_NEAR(summary.of_shrinking.seconds() / summary.of_runs.seconds(), 0.19, 0.02);
+  EXPECT_NEAR(summary.of_shrinking.seconds() / summary.of_runs.seconds(), 0.33, 0.03);
 }
 
 TEST(SearchPlanner, LeavesOutAMethodOnRequest) {
