@@ -34,9 +34,9 @@ TEST(RowChanges, NumbersHaveStepsAndTimesDoNotCount) {
 }
 
 TEST(RowChanges, ATimeOfDayDoesNotCountInTheMorningEither) {
-  const auto change = reading_of(R"([{"id": 1, "seen": "9:41:07", "n": 1}])",
-                                 R"([{"id": 1, "seen": "9:41:08", "n": 2}])")
-                          .change.at("read");
+  const auto change =
+      reading_of(R"([{"id": 1, "seen": "9:41:07", "n": 1}])", R"([{"id": 1, "seen": "9:41:08", "n": 2}])")
+          .change.at("read");
   EXPECT_EQ(change.changes, (std::map<std::string, Texts>{{"n", {"+1"}}}));
 }
 
