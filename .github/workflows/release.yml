@@ -1,4 +1,4 @@
-# Builds the packages, the images and the site from a tag such as v0.4.0. The logic is in .ci/release.
+# Builds the packages, the images and the site from a tag such as v0.5.0. The logic is in .ci/release.
 # This workflow has not run on GitHub. CONTRIBUTING.md says how to set it up.
 name: release
 on:
