@@ -80,8 +80,10 @@ std::vector<KeySlice> split_by_key(const HistoryTable& history) {
     return history.key(operation.invoke) == history.key(operations.front().invoke);
   };
   if (!operations.empty() && std::ranges::all_of(operations, has_key_of_first)) {
-    const Value key = history.pool().value(history.key(operations.front().invoke));
-    return {{.key = key, .operations = std::move(operations)}};
+    std::vector<KeySlice> only(1);  // An initializer list would copy the operations.
+    only.front().key = history.pool().value(history.key(operations.front().invoke));
+    only.front().operations = std::move(operations);
+    return only;
   }
   DenseNumbers keys;
   std::vector<std::uint32_t> key_of;  // by operation

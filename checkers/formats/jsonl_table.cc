@@ -36,7 +36,11 @@ std::size_t JsonlTableReader::read_plain_lines(std::string_view bytes) {
   const std::size_t taken = add_plain_lines(bytes, next_index_, parsed_.table);
   bytes_read_ += taken;
   lines_.skip(parsed_.table.size() - first);
-  for (std::size_t position = first; position < parsed_.table.size(); ++position) count_event(position);
+  if (std::cmp_equal(next_index_, first)) {  // No index was left out, so there is no number to keep.
+    next_index_ = static_cast<std::int64_t>(parsed_.table.size());
+  } else {
+    for (std::size_t position = first; position < parsed_.table.size(); ++position) count_event(position);
+  }
   return taken;
 }
 

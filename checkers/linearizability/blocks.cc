@@ -168,30 +168,24 @@ class Decider {
   /// the largest `last` among those that began early enough.
   std::vector<ValueId> compare_blocks() {
     std::ranges::sort(blocks_, {}, &ValueBlock::first);
-    struct Top {
-      std::uint32_t best = kNowhere;
-      std::uint32_t second = kNowhere;
+    const auto later = [this](std::uint32_t best, std::uint32_t other) {
+      return best == kNowhere || blocks_[other].last > blocks_[best].last ? other : best;
     };
-    std::vector<Top> tops(blocks_.size());
-    Top top;
-    for (std::uint32_t i = 0; i < blocks_.size(); ++i) {
-      const auto larger = [&](std::uint32_t other) {
-        return other == kNowhere || blocks_[i].last > blocks_[other].last;
-      };
-      if (larger(top.best)) {
-        top = {.best = i, .second = top.best};
-      } else if (larger(top.second)) {
-        top.second = i;
-      }
-      tops[i] = top;
-    }
+    std::vector<std::uint32_t> latest;  // [n]: the best partner among the first n blocks
+    latest.reserve(blocks_.size() + 1);
+    latest.push_back(kNowhere);
+    for (std::uint32_t i = 0; i < blocks_.size(); ++i) latest.push_back(later(latest.back(), i));
     for (std::uint32_t i = 0; i < blocks_.size(); ++i) {
       // Most blocks are short, so few others begin between their `first` and their `last`.
       const std::size_t begun = partition_point_near(
           blocks_, i, [last = blocks_[i].last](const ValueBlock& block) { return block.first < last; });
-      if (begun == 0) continue;
-      const Top& before = tops[begun - 1];
-      const std::uint32_t other = before.best == i ? before.second : before.best;
+      std::uint32_t other = latest[begun];
+      if (other == i) {
+        // A block is not its own partner. It is the best of all the blocks up to `begun`, so these scans do
+        // not overlap.
+        other = latest[i];
+        for (std::uint32_t next = i + 1; next < begun; ++next) other = later(other, next);
+      }
       if (other == kNowhere || blocks_[other].last <= blocks_[i].first) continue;
       return join(chain_of(blocks_[i].head), chain_of(blocks_[other].head));
     }

@@ -159,8 +159,10 @@ std::string value_text(const HistoryTable& history, const RegisterProblem& probl
   return to_text(cell == kOnlyInitial ? problem.initial_value : history.pool().value(cell));
 }
 
-Result<RegisterProblem> make_register_problem(const HistoryTable& history, const KeySlice& slice,
-                                              const RegisterSemantics& semantics) {
+// Flattened, so that an action stays in registers until it is stored.
+[[gnu::flatten]] Result<RegisterProblem> make_register_problem(const HistoryTable& history,
+                                                               const KeySlice& slice,
+                                                               const RegisterSemantics& semantics) {
   Translator translator(history, semantics, slice.operations.size());
   for (std::uint32_t i = 0; i < slice.operations.size(); ++i) {
     if (Status status = translator.add(slice, i); !status.ok()) return status.error();
