@@ -39,7 +39,12 @@ class PlantPlans : public ::testing::TestWithParam<std::filesystem::path> {};
 TEST_P(PlantPlans, FailsWithItsBugAndNotWithout) {
   Plan plan = read(GetParam());
   // Clients without a limit are for real machines: simulated ones answer them thousands of times a second.
-  if (plan.load.rate == 0) GTEST_SKIP() << "its clients are as fast as they can be";
+  // A slow network keeps as many requests in flight.
+  if (plan.load.rate == 0) {
+    plan.load.rate = 500;
+    plan.sim.delay_min = milliseconds(10);
+    plan.sim.delay_max = milliseconds(40);
+  }
   std::uint64_t seed = 1;
   while (seed <= kTries) {
     const auto result = simulate(plan, seed, {});
