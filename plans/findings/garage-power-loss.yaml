@@ -2,7 +2,7 @@
 # Source: ordeal search
 # Version: Garage 2.2.0, from conda-forge
 # Shows: lost
-# Cure: --set engine=lmdb
+# Cure: none known
 version: 1
 name: garage-power-loss
 system: {folder: garage, engine: sqlite}
