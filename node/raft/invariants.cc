@@ -63,8 +63,9 @@ std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
   }
   const LogIndex durable = known.seen.installing ? LogIndex() : known.seen.durable;
   const Mark promised{durable, {}, chain_at(known, durable).value_or(0)};
+  const LogIndex changed_from = first_changed(known, now);
   follow_log(known, now);
-  follow_writes(known, now, marks_from);
+  follow_writes(known, now, changed_from);
   std::swap(known.seen, now);
   const Inspection& before = now;
   // A leader decides that an entry is committed before it appends the next configuration, in the same step.
@@ -86,6 +87,16 @@ std::optional<Violation> ClusterInvariants::check_return(const Known& known, con
       fmt::format("{} restarted without entry {}, which it had reported as durable. It has entries {} to {}",
                   node_name(known.seen.node), promised.index, known.seen.start.index + 1,
                   known.seen.last.index));
+}
+
+LogIndex ClusterInvariants::first_changed(const Known& known, const Inspection& now) {
+  const LogIndex appended = known.seen.last.index + 1;
+  if (now.cuts == known.seen.cuts) return appended;
+  // The core tells only its last cut. An earlier one of the same step shows in the entries that replaced it.
+  const auto replaced = std::ranges::find_if(now.marks, [&](const Mark& mark) {
+    return chain_at(known, mark.index).value_or(mark.chain) != mark.chain;
+  });
+  return std::min({appended, now.last_cut, replaced == now.marks.end() ? appended : replaced->index});
 }
 
 void ClusterInvariants::follow_writes(Known& known, const Inspection& now, LogIndex changed_from) {

@@ -78,6 +78,8 @@ class ClusterInvariants {
                                         const Configuration& deciding);
   std::optional<Violation> check_completeness(const Known& leader) const;
   std::optional<Violation> check_quorum(const Known& leader, const Configuration& deciding) const;
+  /// The first entry that the step has written. Requires: `known` is still of the step before.
+  static LogIndex first_changed(const Known& known, const Inspection& now);
   static void follow_writes(Known& known, const Inspection& now, LogIndex changed_from);
   static std::optional<Violation> check_durable(const Known& known);
   static void follow_log(Known& known, const Inspection& now);

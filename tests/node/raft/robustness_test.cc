@@ -2,6 +2,7 @@
 // store it left.
 
 #include "tests/node/raft/cluster.h"
+#include "tests/node/raft/solo.h"
 
 #include <gtest/gtest.h>
 
@@ -256,6 +257,20 @@ TEST(RaftConfiguring, NodeWithoutVotersWaitsToBeAdded) {
   host.step(MonotonicTime{1} + seconds(60), {});
   EXPECT_EQ(host.status().role, "learner");
   EXPECT_EQ(host.status().term, Term{0});
+}
+
+// A node that wakes from a pause may take the appends of two leaders in one step.
+TEST(RaftInvariants, TwoCutsLeaveEarlierEntriesDurable) {
+  Solo node;
+  ClusterInvariants invariants;
+  node.append(2, Term{2}, {}, {}, {1, 2, 2, 2});
+  node.sync();
+  ASSERT_FALSE(invariants.observe(node.host().core()));
+  node.append(3, Term{3}, LogIndex{2}, Term{2}, {3, 3});
+  node.append(2, Term{4}, LogIndex{3}, Term{3}, {4});
+  ASSERT_EQ(node.log_terms(), (std::vector<std::uint64_t>{1, 2, 3, 4}));
+  const std::optional<Violation> violation = invariants.observe(node.host().core());
+  EXPECT_FALSE(violation) << violation->text;
 }
 
 }  // namespace
