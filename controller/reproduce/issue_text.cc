@@ -4,6 +4,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/report/encode.h"
+#include "controller/report/headline/situation.h"
 #include "controller/report/node_names.h"
 #include "controller/timeline/wording.h"
 

@@ -4,6 +4,7 @@
 #include "controller/experiments/answer_samples.h"
 #include "controller/experiments/runner/program_run.h"
 #include "controller/experiments/words.h"
+#include "controller/plan/system_kind.h"
 #include "controller/store/machine.h"
 #include "controller/timeline/faults.h"
 #include "controller/timeline/wording.h"
