@@ -45,17 +45,20 @@ class EdnTableReader {
     const Status read = for_each_edn_item(
         text_, [this](EdnForm form) { return take_form(std::move(form)); },
         [this](std::string_view rest) { return take_plain(rest); });
+    if (read.ok()) measure(text_.size());
     if (full_) return std::optional<ForeignTable>();
     if (!read.ok()) return read.error();
     return std::optional(std::move(ops_));
   }
 
  private:
-  static constexpr std::size_t kEventsMeasured = 4096;  ///< between two looks at the memory
+  static constexpr std::size_t kEventsSampled = 4096;    ///< to estimate how many the text has
+  static constexpr std::size_t kBytesMeasured = 65'536;  ///< between two looks at the memory
 
   std::size_t take_plain(std::string_view rest) {
-    const std::size_t events = ops_.table().size();
-    if (events > 0 && events % kEventsMeasured == 0) measure(text_.size() - rest.size());
+    const std::size_t bytes_read = text_.size() - rest.size();
+    if (ops_.table().size() == kEventsSampled) reserve(bytes_read);
+    if (bytes_read >= measured_at_ + kBytesMeasured) measure(bytes_read);
     const std::size_t size = full_ ? 0 : parse_plain_edn(rest, event_);
     if (size == 0 ||
         (values_ == EdnValues::kIndependent && event_.has(PlainEvent::kValue) && is_lone(event_.value)))
@@ -78,17 +81,18 @@ class EdnTableReader {
     return full_ ? Error{ErrorCode::kResourceExhausted, "the table is full"} : Status();
   }
 
+  /// Columns that grow by doubling would take up to twice the memory.
+  void reserve(std::size_t bytes_read) {
+    const std::size_t events = text_.size() / (bytes_read / kEventsSampled);
+    ops_.table().reserve(events + events / 32);
+  }
+
   void measure(std::size_t bytes_read) {
-    HistoryTable& table = ops_.table();
-    if (table.size() == kEventsMeasured) {
-      // Columns that grow by doubling would take up to twice the memory.
-      const std::size_t events = text_.size() / (bytes_read / kEventsMeasured);
-      table.reserve(events + events / 32);
-    }
+    measured_at_ = bytes_read;
     // The table does not count lists and maps.
     const std::uint64_t of_other_values =
         (bytes_read - std::min(bytes_read, plain_bytes_)) * (kEdnMemoryPerByte - 1);
-    full_ = full_ || text_.size() + table.bytes() + of_other_values > memory_max_;
+    full_ = full_ || text_.size() + ops_.table().bytes() + of_other_values > memory_max_;
   }
 
   const std::string_view text_;
@@ -99,7 +103,8 @@ class EdnTableReader {
   PlainEventWriter writer_{ops_.table()};
   PlainEvent event_;
   std::size_t plain_bytes_ = 0;  ///< of the operations that take_plain took, each with its newline
-  bool full_ = false;            ///< then the next item ends the reading
+  std::size_t measured_at_ = 0;
+  bool full_ = false;  ///< then the next item ends the reading
 };
 
 }  // namespace

@@ -573,6 +573,17 @@ TEST_F(CheckFile, CountsMoreMemoryForEdnWithListsOrRepairs) {
   }
 }
 
+TEST_F(CheckFile, CountsTheListsOfAFewLongEdnEvents) {
+  std::string list;
+  for (int i = 0; i < 5'000; ++i) list += "1 ";
+  const std::string invoke = "{:process 0, :type :invoke, :f :write, :value [" + list + "]}\n";
+  const std::string write = invoke + "{:process 0, :type :ok, :f :write, :value [" + list + "]}\n";
+  for (const std::string& edn : {invoke, write + write + write}) {
+    EXPECT_TRUE(load_history(edn, {.format = {}, .memory_bytes = 20 * edn.size()}).ok());
+    EXPECT_FALSE(load_history(edn, {.format = {}, .memory_bytes = 3 * edn.size()}).ok());
+  }
+}
+
 TEST_F(CheckFile, SaysWhichFormatItTookTheTextFor) {
   const std::string path = write("h", "{\"index\":0}\n");
   EXPECT_THAT(error_of(path), HasSubstr("(read as jsonl; use --format to choose another format)"));
