@@ -94,7 +94,10 @@ class Long(NodeTest):
 
     def test_a_short_run_without_a_write_leaves_the_search_valid_and_is_reported(self):
         self.solve(11)
-        self.assertIn("could not decide", self.sim("--plan search.yaml --seed 100 --no-store", 0))
+        # About one search in five has such a run. Which ones do changes with the scheduler.
+        seeds = range(50, 2500, 50)
+        outputs = (self.sim(f"--plan search.yaml --seed {seed} --no-store", 0) for seed in seeds)
+        self.assertTrue(any("could not decide" in output for output in outputs))
 
     def test_a_seed_does_not_depend_on_the_seeds_before_it(self):
         self.solve(17)
