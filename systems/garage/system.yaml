@@ -30,4 +30,6 @@ ready_check: true
 workloads:
   set: {model: set-full, check: [python3, read_after_write.py]}
   crdt-register: crdt-register
+plan:
+  expect: {recovery: 45s}  # Garage waits 30 s between its attempts to reach a peer that it has lost.
 search: {options: {engine: [lmdb, sqlite]}}
