@@ -8,4 +8,4 @@ name: galera-stale-read
 system: {folder: galera, sync_wait: "0"}
 time_limit: 15s
 workload: {name: list-append}
-load: {concurrency: 9, rate: 300}
+load: {concurrency: 18, rate: 2000}  # A node must fall behind with the writes of the others.
