@@ -208,10 +208,10 @@ TEST_F(ExperimentProgram, GivesEachClaimItsExpectedVerdictInTheSimulator) {
   std::vector<std::string> all = {"ordeal", "claims", "run",     "--env",      "sim",
                                   "--runs", "10",     "--store", path("store")};
   // Those with a program take minutes, and claim_programs_test runs them.
-  for (const auto& file : fs::directory_iterator(fs::path(ORDEAL_SOURCE_DIR) / "claims")) {
-    if (file.path().extension() == ".yaml" &&
-        read_file(file.path()).find("bin: programs/") == std::string::npos)
-      all.push_back(file.path().stem());
+  for (const auto& entry : fs::directory_iterator(fs::path(ORDEAL_SOURCE_DIR) / "claims")) {
+    if (entry.path().extension() == ".yaml" &&
+        read_file(entry.path()).find("bin: programs/") == std::string::npos)
+      all.push_back(entry.path().stem());
   }
   const Finished finished = run_program(all, kPatience);
   EXPECT_EQ(finished.exit_code, 0) << finished.out << finished.err;
