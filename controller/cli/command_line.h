@@ -12,7 +12,6 @@
 
 namespace ordeal::cli {
 
-using campaign::MadePlan;
 using campaign::PlanOptions;
 
 /// Adds the flags to a command, in Jepsen's words where it has one.

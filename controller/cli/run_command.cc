@@ -131,7 +131,7 @@ void print_application(const env::Application& application, const Plan& plan,
 }
 
 /// kInvalidArgument: the plan has what this place cannot do. `nodes`: those that run there already.
-Status check_place(const MadePlan& made, const RunCommandOptions& run,
+Status check_place(const campaign::MadePlan& made, const RunCommandOptions& run,
                    const campaign::CampaignOptions& loaded, const std::vector<std::string>& nodes) {
   const env::Place& where = *loaded.place;
   const Result<env::FaultSupport> support = campaign::ask_faults(loaded);
@@ -370,7 +370,7 @@ int run_command(RunCommandOptions options, const char* command) {
   const auto secrets = where->place.read_secrets ? where->place.read_secrets() : env::SecretValues();
   if (!secrets.ok()) return refuse_run(secrets.error());
   options.plan.secrets = *secrets;
-  const Result<MadePlan> made = campaign::make_plan(options.plan);
+  const Result<campaign::MadePlan> made = campaign::make_plan(options.plan);
   if (!made.ok()) return refuse_run(made.error());
   if (options.shard && !made->plan.seed)
     return refuse_run(invalid_argument(

@@ -122,7 +122,7 @@ void note_unusual_workload(const Plan& plan) {
                        plan.protocol, plan.workload.name, fmt::join(usual, ", "))));
 }
 
-int sim_in_pods(const SimCommandOptions& options, const MadePlan& made, campaign::SeedRange seeds) {
+int sim_in_pods(const SimCommandOptions& options, const campaign::MadePlan& made, campaign::SeedRange seeds) {
   const CLI::App& command = *options.parallel.command;
   const MergeOptions merge{{},
                            options.store.value_or("store"),
