@@ -17,7 +17,7 @@ Result<Plan> parse(std::vector<std::string> arguments) {
   add_plan_options(app, options);
   std::reverse(arguments.begin(), arguments.end());  // CLI11 takes them from the back.
   app.parse(arguments);
-  const Result<MadePlan> made = campaign::make_plan(options);
+  const Result<campaign::MadePlan> made = campaign::make_plan(options);
   if (!made.ok()) return made.error();
   return made->plan;
 }
