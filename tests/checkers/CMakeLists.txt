@@ -77,7 +77,8 @@ ordeal_test(formats_test
   DEPS ordeal::formats ordeal::transactions)
 
 ordeal_test(checker_driver_test
-  SOURCES driver/check_history_test.cc driver/driver_test.cc driver/fitting_models_test.cc driver/minimise_test.cc driver/models_test.cc
+  SOURCES driver/check_history_test.cc driver/driver_test.cc driver/fitting_models_test.cc driver/load_history_test.cc
+          driver/minimise_test.cc driver/models_test.cc
     driver/published_verdicts_test.cc
   DEPS ordeal::checker_driver ordeal::consistency ordeal::linearizability ZLIB::ZLIB
   THREADS)
