@@ -4,6 +4,7 @@
 #include "checkers/formats/json_text.h"
 #include "checkers/simple/fault_times.h"
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/env/replica_end.h"
 #include "controller/systems/external/log_checker.h"
@@ -11,6 +12,7 @@
 #include "controller/timeline/faults.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <fstream>
 #include <set>
@@ -47,8 +49,14 @@ bool is_worth_quoting(std::string_view line) {
     const auto byte = static_cast<unsigned char>(c);
     return std::isalpha(byte) != 0 || byte > 127;
   };
+  const auto begins = [line](std::string_view words) { return line.starts_with(words); };
+  // What Python puts around the exceptions of a traceback.
+  constexpr std::array<std::string_view, 3> kFrames = {"Traceback (most", "The above exception was",
+                                                       "During handling of the above"};
+  const std::string_view text = without_blanks(line);
+  const bool is_only_a_label = text.ends_with(':') && text.find(' ') == std::string_view::npos;
   return std::ranges::any_of(line, is_letter) && line.front() != '\t' && !line.starts_with("  ") &&
-         !line.starts_with("Traceback (most") && !env::is_supervisor_line(line);
+         std::ranges::none_of(kFrames, begins) && !is_only_a_label && !env::is_supervisor_line(line);
 }
 
 /// When a log had reached each number of lines.

@@ -32,6 +32,16 @@ TEST(LogLines, AnAlarmOfOneNodeIsQuotedOnce) {
   EXPECT_EQ(quotes.front().text, "EOFException at 12");
 }
 
+TEST(LogLines, OfAPythonTracebackOnlyTheExceptionIsRead) {
+  const test::TemporaryDirectory logs;
+  std::ofstream(std::filesystem::path(logs.path()) / "node-worker-1.log")
+      << "billiard.einfo.ExceptionWithTraceback: \nTraceback (most recent call last):\n  File x\n"
+         "OperationalError: connection failed\n\nThe above exception was the direct cause of the following\n";
+  const std::vector<LogLine> lines = read_log_lines(logs.path(), {"worker-1"});
+  ASSERT_EQ(lines.size(), 1U);
+  EXPECT_EQ(lines.front().quote.text, "OperationalError: connection failed");
+}
+
 TEST(LogLines, ALineCountsByItsTimeAndItsAbsenceFromTheBaseline) {
   const test::TemporaryDirectory run;
   const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
