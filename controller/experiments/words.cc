@@ -231,7 +231,7 @@ std::vector<std::string> finding_sentences(const Experiment& experiment, const J
     const char* no = experiment.claim ? "False" : "No";
     const char* lead = group.standing == Standing::kHolds   ? yes
                        : group.standing == Standing::kFails ? no
-                                                            : "Undecided";
+                                                            : "Not certain";
     const bool flag = rule.unit() == Unit::kFlag;
     // The cells of a group have the same count.
     if (flag && experiment.form() && rule.admits(0) == (rule.scope == Scope::kAll) &&

@@ -182,9 +182,12 @@ class ExperimentWork {
     if (!disagreement.empty()) observer_.say("  " + disagreement);
     complete = complete && counting != nullptr;
     outcome_ = complete ? verdict_words(*counting) : "incomplete";
-    if (complete && has_stance(experiment_))
-      observer_.say(fmt::format("{}: {}", to_text(outcome_of(experiment_, counting->answer)),
-                                finding_of(experiment_, *counting)));
+    if (complete && has_stance(experiment_)) {
+      const Outcome outcome = outcome_of(experiment_, counting->answer);
+      observer_.say(fmt::format(
+          "{}: {}", outcome == Outcome::kBeyond ? "the episode does not answer this" : to_text(outcome),
+          finding_of(experiment_, *counting)));
+    }
     if (complete && !has_stance(experiment_) && experiment_.claim && !experiment_.claim->finding.empty() &&
         experiment_.claim->expect == counting->answer)
       observer_.say(finding_of(experiment_, *counting));
