@@ -80,8 +80,9 @@ std::string LoadReach::text(const std::vector<report::ComponentInfo>& components
   for (const auto& stand_in : stand_ins_of(options_.plan))
     (called.contains(stand_in.first) ? reached : others).push_back(stand_in.first);
   if (!reached.empty())
-    return fmt::format("connections led from the entry to {}{}{}", fmt::join(reached, ", "),
-                       others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "));
+    return fmt::format("connections led from the entry to {}{}{}{}", fmt::join(reached, ", "),
+                       others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "),
+                       others.empty() ? "" : ", which is normal for one that only fetches its work");
   if (others.empty()) return {};
   return fmt::format("no connection was seen from the entry to {}. {}", fmt::join(others, ", "),
                      better_ ? advice() : "Send requests that use more than the entry");

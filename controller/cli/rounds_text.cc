@@ -86,7 +86,10 @@ std::string rounds_text(const campaign::RunResult& result) {
 std::string replay_text(const campaign::RunResult& result) {
   const std::vector<report::RoundResult> failed = report::first_failures(result.verdict.rounds);
   std::string out;
-  for (std::size_t i = 0; i < failed.size() && (out.empty() || is_verbose()); ++i) {
+  // The table begins with the worst round, and the finding above it is usually of the earliest.
+  const auto earliest = std::ranges::min_element(failed, {}, &report::RoundResult::number);
+  for (std::size_t i = 0; i < failed.size(); ++i) {
+    if (!out.empty() && !is_verbose() && failed[i].number != earliest->number) continue;
     // Not wrapped, because somebody copies it.
     if (const std::string command = report::replay_command(result.info, failed[i]); !command.empty())
       out += fmt::format("round {} alone: {}\n", failed[i].number, terminal_text(command, command.size()));

@@ -125,7 +125,7 @@ Result<compare::MeasuredRun> visit_backend(const compare::Backend& backend) {
 
 std::string_view step_after_tour(int exit_code) {
   if (exit_code == kExitValid)
-    return "open the report in a browser. To see Ordeal catch a bug, run: ordeal tour crdt --plant C7";
+    return "open the report in a browser. To see a caught bug, run: ordeal tour crdt --plant C7 --env sim";
   if (exit_code == kExitInvalid)
     return "a backend broke its guarantee. Open its own report, which is named above";
   return "not every backend has a verdict. See above why, and run the tour again";

@@ -170,7 +170,7 @@ std::vector<std::string> notes_on(const Comparison& comparison, const std::vecto
   if (std::ranges::any_of(runs, has_excuse))
     notes.emplace_back("(no) is a property that the system never guaranteed.");
   if (std::ranges::any_of(rounds, &MatchedRound::ignores_target))
-    notes.emplace_back("A row without a target may have another target in each protocol.");
+    notes.emplace_back("If a row names no node, its fault may have hit a different one in each protocol.");
   const auto lacks_run = [](const MatchedRound& round) {
     return std::ranges::count(round.of_runs, nullptr) > 0;
   };

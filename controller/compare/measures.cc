@@ -2,6 +2,7 @@
 
 #include "common/byte_text.h"
 #include "controller/report/round_table.h"
+#include "controller/timeline/anomaly_kinds.h"
 
 #include <fmt/format.h>
 
@@ -114,7 +115,7 @@ Entry result_entry(const NamedRounds& rounds) {
   std::string text = outcome;
   Value::Map anomalies;
   for (const auto& [code, count] : own_anomalies(rounds)) {
-    text += (anomalies.empty() ? ": " : ", ") + code;
+    text += (anomalies.empty() ? ": " : ", ") + std::string(report::symptom_of(code));
     anomalies.emplace(printable(code), count);
   }
   return {text, Value::Map{{"outcome", outcome}, {"anomalies", anomalies}}, std::nullopt,

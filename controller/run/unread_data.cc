@@ -26,8 +26,8 @@ void name_unread_data(const Value& answer, const Dependencies& connections, Tall
   for (const auto& [why, all] : names)
     tally.leave_unchecked(
         "unread-data",
-        fmt::format("the data of {}: {}. If writes go there, add a `read` with `in`. Otherwise list it "
-                    "under `ignore`",
+        fmt::format("the data of {}: {}. If it stores nothing, list it under `ignore`. Otherwise add a "
+                    "`read` with `in`",
                     terminal_text(fmt::to_string(fmt::join(all, ", ")), kNamesBytesMax), why));
 }
 

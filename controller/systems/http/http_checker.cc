@@ -441,7 +441,9 @@ class HttpCheck {
   [[nodiscard]] std::string checked_text() const {
     std::string text = fmt::format("GET {} was sent to {} node{}", settings_.path.substr(0, 100),
                                    nodes_.size(), nodes_.size() == 1 ? "" : "s");
-    if (settings_.checks_availability) {
+    if (settings_.checks_availability && !faults_.empty() && faults_checked() == 0) {
+      text += ". No untargeted node got enough requests during a fault to measure its availability";
+    } else if (settings_.checks_availability) {
       text += fmt::format(". {}{} answered at least {} of the requests, with no outage above {}",
                           faults_.empty() ? "Each node" : "Each untargeted node",
                           settings_.url.empty() ? "" : " and the URL", success_text(),
