@@ -11,8 +11,9 @@ namespace {
 TEST(LoadHistory, CountsMoreMemoryForEdnWithListsOrRepairs) {
   const auto repeated = [](const std::string& members) {
     std::string edn;
-    for (int i = 0; i < 5'000; ++i)
-      edn += "{:process 0, :type :invoke, " + members + "}\n{:process 0, :type :ok, " + members + "}\n";
+    const std::string operation =
+        "{:process 0, :type :invoke, " + members + "}\n{:process 0, :type :ok, " + members + "}\n";
+    for (int i = 0; i < 5'000; ++i) edn += operation;
     return edn;
   };
   const auto load = [](const std::string& edn) {
@@ -31,7 +32,8 @@ TEST(LoadHistory, CountsTheListsOfAFewLongEdnEvents) {
   for (int i = 0; i < 5'000; ++i) list += "1 ";
   const std::string invoke = "{:process 0, :type :invoke, :f :write, :value [" + list + "]}\n";
   const std::string write = invoke + "{:process 0, :type :ok, :f :write, :value [" + list + "]}\n";
-  for (const std::string& edn : {invoke, write + write + write}) {
+  const std::string writes = write + write + write;
+  for (const std::string& edn : {invoke, writes}) {
     EXPECT_TRUE(load_history(edn, {.format = {}, .memory_bytes = 20 * edn.size()}).ok());
     EXPECT_FALSE(load_history(edn, {.format = {}, .memory_bytes = 3 * edn.size()}).ok());
   }
