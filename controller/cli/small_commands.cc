@@ -68,8 +68,9 @@ int init_application(const std::string& folder, const std::string& from) {
         "reasons, remove `leave_out` and try --dry-run.\n",
         terminal_text(fmt::format("{}", fmt::join(made->left_out, ", ")), PATH_MAX));
   if (!made->refusal.empty()) fmt::print("\n{}.\n", made->refusal);
-  fmt::print("\n    ordeal run --system {} --time-limit 30{}\n", word,
-             made->environment == "k8s" ? " --image IMAGE    # see `ordeal image --help`" : "");
+  fmt::print(
+      "\n    ordeal run --system {}{}\n", word,
+      made->environment == "k8s" ? " --image IMAGE    # see `ordeal image --help`" : " --time-limit 30");
   return kExitValid;
 }
 

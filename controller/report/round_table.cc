@@ -105,7 +105,7 @@ std::string unsettled_words(const RoundResult& round) {
   std::uint64_t writes = 0;
   for (const RoundAnomaly& anomaly : round.anomalies)
     writes += anomaly.last_round == round.number && anomaly.code != kDiffers ? anomaly.count : 0;
-  return writes == 0 ? "" : plural(writes, "write") + " still incomplete";
+  return writes == 0 ? "" : plural(writes, "write") + " still in doubt";
 }
 
 std::optional<double> share_of_round(const RoundResult& round) {

@@ -30,7 +30,7 @@ using RoundCells = std::array<std::string, kRoundColumns.size()>;
 [[nodiscard]] std::vector<RoundResult> first_failures(const std::vector<RoundResult>& rounds);
 /// The shell command that plays only the rounds of this name. Empty: the run has no such command.
 [[nodiscard]] std::string replay_command(const RunInfo& info, const RoundResult& round);
-/// For a run that goes on: "3 writes still incomplete". Empty if none is.
+/// For a run that goes on: "3 writes still in doubt". Empty if none is.
 [[nodiscard]] std::string unsettled_words(const RoundResult& round);
 
 /// From 0 to 1, as the column `served` shows it. An earlier release stored only the counts of requests.

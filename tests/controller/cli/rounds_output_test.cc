@@ -79,7 +79,7 @@ TEST(RoundsOutput, ALineCallsNoWriteWrongBeforeTheVerdict) {
   EXPECT_THAT(
       round_line(round, seconds(170)),
       ::testing::MatchesRegex("round 1 +pause db +99% served +recovered in 0.4 s +3 min left +3 writes "
-                              "still incomplete"));
+                              "still in doubt"));
 }
 
 TEST(RoundsOutput, TheCommandForARoundKeepsWhatWasTypedButForTheChoiceAndTheFiles) {
