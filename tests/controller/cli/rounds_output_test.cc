@@ -90,6 +90,20 @@ TEST(RoundsOutput, TheCommandForARoundKeepsWhatWasTypedButForTheChoiceAndTheFile
   EXPECT_EQ(report::replay_command(info, round), R"(ordeal run --system 'my shop' --only 'kill it'\''s')");
 }
 
+TEST(RoundsOutput, TheWorstAndTheEarliestFailedRoundEachGetACommand) {
+  campaign::RunResult result;
+  result.info.command = {"ordeal", "run"};
+  auto& rounds = result.verdict.rounds = std::vector(3, report::sample_rounds().back());
+  for (std::uint32_t i = 0; i < rounds.size(); ++i) {
+    rounds[i].number = i + 1;
+    rounds[i].name = std::string(1, static_cast<char>('a' + i));
+  }
+  EXPECT_EQ(replay_text(result), "round 1 alone: ordeal run --only a\n");
+  rounds[0].anomalies = rounds[1].anomalies = {};
+  rounds[0].never_recovered = rounds[1].never_recovered = false;
+  EXPECT_EQ(replay_text(result), "round 3 alone: ordeal run --only c\nround 1 alone: ordeal run --only a\n");
+}
+
 TEST(RoundsOutput, MarkupStaysTextInTheSummaryAndTheReport) {
   const std::string markup = "<b>|[a](http://b) `c` *d* @e\n# f";
   report::ReportInput input;
