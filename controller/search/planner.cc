@@ -11,7 +11,6 @@ namespace {
 /// Of the time of the new trials, in percent.
 constexpr std::array<std::pair<Method, int>, 4> kShares = {
     {{Method::kAimed, 40}, {Method::kSequence, 20}, {Method::kFailover, 25}, {Method::kDense, 15}}};
-constexpr Duration kFirstShrinking = seconds(45);  ///< so that the first problem gets its plan at once
 constexpr Duration kQuietAfter = seconds(60);
 constexpr int kCandidates = 16;
 constexpr int kRefusalsMax = 30;
@@ -23,6 +22,11 @@ Duration likely_time_of(const Job& job, const Experience& experience) {
   for (const Trial& trial : job.trials)
     length += likely_length_of(trial.events, experience.timing().recovery);
   return length * job.times + experience.overhead();
+}
+
+/// So that the first problem gets its plan at once. That takes about five runs, each with its own start.
+Duration time_for_first_problem(const Experience& experience) {
+  return std::max(seconds(45), experience.overhead() * 8);
 }
 
 /// A list of mostly unrepeated problems tells little. New ones keep coming, so the aim is above a half.
@@ -299,7 +303,7 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
     }
   }
   if (first == nullptr) return std::nullopt;
-  const bool has_time = is_urgent || spent < kFirstShrinking ||
+  const bool has_time = is_urgent || spent < time_for_first_problem(experience_) ||
                         spent + likely_time_of(*first, experience_) <= time_for_shrinking();
   return has_time ? std::optional(*first) : std::nullopt;
 }

@@ -179,6 +179,18 @@ TEST(SearchPlanner, ConfirmsTheFirstProblemAtOnce) {
   EXPECT_TRUE(planner.next({}).explores);
 }
 
+TEST(SearchPlanner, ConfirmsTheFirstProblemAtOnceThoughEachStartIsSlow) {
+  Planner planner(imagined_scope(), {});
+  const auto start_slowly = [](const Job& job) {
+    Record record = imagine(job, after(kKill));
+    record.took += seconds(30);
+    return record;
+  };
+  planner.add({start_slowly(job_of({kKill}))});
+  explore(planner, 4, start_slowly);
+  EXPECT_THAT(sentences(planner), ElementsAre("Killing a node leads to a lost write."));
+}
+
 TEST(SearchPlanner, AnEasyBugIsOneProblemAndDoesNotFillTheSearch) {
   for (const std::string name : {"power all", "lost write in register after power of all"}) {
     Scope scope = imagined_scope();
