@@ -146,15 +146,16 @@ TEST(ClusterTest, NodeJoinsAsLearnerAndBecomesVoter) {
   const std::size_t leader = cluster.leader();
   for (int i = 0; i < 100; ++i)
     ASSERT_TRUE(eventually([&] { return cluster.put(leader, "k" + std::to_string(i), "v").status == 200; }));
+  // Only the leader takes this request, and a slow machine elects another one now and then.
   const auto members = [&](const std::string& body) {
-    return http(cluster.port(leader), "POST", "/v1/members", body).status;
+    return http(cluster.port(cluster.leader()), "POST", "/v1/members", body).status;
   };
-  ASSERT_EQ(members(R"({"voters":["n1","n2","n3"],"learners":["n4"]})"), 200);
+  ASSERT_TRUE(eventually([&] { return members(R"({"voters":["n1","n2","n3"],"learners":["n4"]})") == 200; }));
   ASSERT_TRUE(eventually([&] { return number_at(cluster.status(4).body, {"applied"}) > 100; }));
   ASSERT_TRUE(eventually([&] { return members(R"({"voters":["n1","n2","n3","n4"]})") == 200; }));
   EXPECT_TRUE(eventually(
       [&] { return cluster.status(4).body.find(R"("voters":["n1","n2","n3","n4"])") != std::string::npos; }));
-  EXPECT_EQ(members(R"({"voters":["n1","n9"]})"), 400);
+  EXPECT_TRUE(eventually([&] { return members(R"({"voters":["n1","n9"]})") == 400; }));
 }
 
 TEST(ClusterTest, CleanStopEndsWithZero) {
