@@ -187,7 +187,7 @@ class LongShop:
         self.set_mode("safe")
         self.ordeal(0, *self.run_arguments(CUT_FROM_DB), "--name", "after")
         said = self.ordeal(0, "compare", "store/before/latest", "store/after/latest")
-        self.assertRegex(said, r"(?m)^\* +partition worker to db with reject +failed: lost +passed$")
+        self.assertRegex(said, r"(?m)^\* +partition worker to db with reject +failed: lost write +passed$")
         self.assertRegex(said, r"(?m)^ +clock jump-forward db +\d+% +\d+%$")
 
     def test_exiting_worker_is_valid_and_its_restarts_are_counted(self):
