@@ -132,8 +132,10 @@ class Parse(Application):
         self.assert_not_stored("quince-2718")
 
     def test_writes_that_wait_for_no_journal_are_lost(self):
-        plan = {"version": 1, "time_limit": "8s", "load": {"rate": 40}, "faults": {"events": [
-            {"at": "4s", "for": "1s", "fault": "power", "shape": "strict", "target": "mongo"}]}}
+        # MongoDB syncs its journal every 100 ms, so one power loss may find no write to take.
+        plan = {"version": 1, "time_limit": "44s", "load": {"rate": 40}, "faults": {"events": [
+            {"at": f"{at}s", "for": "1s", "fault": "power", "shape": "strict", "target": "mongo"}
+            for at in range(4, 44, 8)]}}
         self.assertGreater(self.run_system(1, json.dumps(plan))["details"]["lost"], 0, self.said)
 
 
