@@ -32,7 +32,8 @@ SHARDS = {"chart_long_test": 7, "compose_long_test": 6, "disks_docker_test": 4, 
           "data_long_test": 4, "footprints_long_test": 3, "guest_long_test": 8, "labs_matrix_test": 6,
           "real_applications_test": 4, "ssh_long_test": 3, "tester_test": 4, "variation_long_test": 2,
           "claim_systems_long_test": 5, "races_long_test": 2, "races_real_test": 4}
-MINUTES_OF_TEST = {"claim_programs_test": 25, "lessons_class_test": 15}
+MINUTES_OF_TEST = {"chart_long_test": 15, "claim_programs_test": 25, "lessons_class_test": 15,
+                   "real_applications_test": 20}
 # A test's folder mirrors the folder that it tests. These test others too.
 FOLDERS_OF_TESTS = {"compatibility": ["controller"], "controller/experiments": ["claims"],
                     "controller/learn": ["lessons"], "controller/sim": ["node", "plans"],
