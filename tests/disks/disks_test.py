@@ -268,7 +268,9 @@ class Databases(Disks):
         for name, run in zip(names, side_by_side(*(lambda name=name: rounds(name) for name in names))):
             with self.subTest(name):
                 self.expect(VALID, run)
-                counts = [len(run.verified(kind)) for kind in ("disk", "kill", "power")]
+                # A node that exits only after the heal is restarted, by a kill that is not in the plan.
+                counts = [sum(fault.get("restart") != "late-exit" for fault in run.verified(kind))
+                          for kind in ("disk", "kill", "power")]
                 self.assertEqual(counts, [30, 16, 14])
 
     def test_they_survive_the_restart_after_a_failed_sync(self):
