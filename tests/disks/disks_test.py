@@ -162,15 +162,10 @@ class Short(Disks):
 
     def test_the_listener_accuses_nobody_and_hides_nothing(self):
         loss = FAULTS["strict"][:1]
-        styles = "rename+timer", "rename-no-file-sync+ring", "log+needs-ring"
-        timer, ring, needed = side_by_side(*(lambda one=one: store(one, loss, seconds=3) for one in styles))
+        styles = "rename+timer", "rename-no-file-sync+ring"
+        timer, ring = side_by_side(*(lambda one=one: store(one, loss, seconds=3) for one in styles))
         self.expect(VALID, timer)
         self.assertIn("io_uring was refused to n1", self.expect(INVALID, ring).words)
-        if ENVIRONMENT != "local" or ctypes.CDLL(None).syscall(425, 4, ctypes.create_string_buffer(120)) < 0:
-            self.skipTest("io_uring cannot be allowed here")
-        self.assertIn(needed.code, (VALID, VACUOUS), needed.said)
-        self.assertIn("n1 did not start without io_uring", needed.words)
-        self.assertIn("durability, because the system uses io_uring", needed.words)
 
     def test_no_call_waits_for_an_agent_that_has_gone(self):
         for ending, survives in (signal.SIGTERM, True), (signal.SIGKILL, False):
@@ -181,6 +176,18 @@ class Short(Disks):
                 line = next(line for line in pair.node.stderr if "ended with" in line)
                 self.assertIn("exit code 7" if survives else "signal 9", line)
                 self.assertEqual((pair.folder / "data/file").read_text(), "ab" if survives else "")
+
+
+class IoUring(Disks):
+    """For `local` alone, because a container's own filter may refuse io_uring."""
+
+    def test_a_store_that_needs_it_gets_it_and_is_not_checked_for_durability(self):
+        if ctypes.CDLL(None).syscall(425, 4, ctypes.create_string_buffer(120)) < 0:
+            self.skipTest("this machine allows no io_uring")
+        run = store("log+needs-ring", FAULTS["strict"][:1], seconds=3)
+        self.assertIn(run.code, (VALID, VACUOUS), run.said)
+        self.assertIn("n1 did not start without io_uring", run.words)
+        self.assertIn("durability, because the system uses io_uring", run.words)
 
 
 class Styles(Disks):

@@ -8,7 +8,12 @@ foreach(subject shim_subject shim_subject_static)
 endforeach()
 target_link_options(shim_subject_static PRIVATE -static)
 
-ordeal_test(shim_test SOURCES clocks_test.cc preload_test.cc DEPS ordeal::agent ordeal::test_support)
+# A build with sanitizers has no library to preload.
+set(shim_sources clocks_test.cc)
+if(TARGET ordeal-shim)
+  list(APPEND shim_sources preload_test.cc)
+endif()
+ordeal_test(shim_test SOURCES ${shim_sources} DEPS ordeal::agent ordeal::test_support)
 add_library(own_fsync MODULE own_fsync.cc)
 set_target_properties(own_fsync PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 add_dependencies(shim_test shim_subject own_fsync)

@@ -29,8 +29,7 @@ class Preload : public ::testing::Test {
  protected:
   void SetUp() override {
     const std::string library = shim::find_library(ORDEAL_BINARY_DIR);
-    if (library.empty())
-      GTEST_SKIP() << "SKIPPED, NOT TESTED: no libordeal_shim.so in a build with sanitizers";
+    ASSERT_FALSE(library.empty());
     auto opened = ShimRecord::open(record_path());
     ASSERT_TRUE(opened.ok());
     record_ = *std::move(opened);
