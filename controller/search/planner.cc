@@ -24,7 +24,8 @@ Duration likely_time_of(const Job& job, const Experience& experience) {
   return length * job.times + experience.overhead();
 }
 
-/// So that the first problem gets its plan at once. That takes about five runs, each with its own start.
+/// So that the first problem gets its plan at once. That takes about five runs. Where starts are slow, those
+/// and their faults take about as long as eight starts.
 Duration time_for_first_problem(const Experience& experience) {
   return std::max(seconds(45), experience.overhead() * 8);
 }
