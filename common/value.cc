@@ -34,8 +34,9 @@ std::string shown(std::string_view text) {
   return head.size() < text.size() ? out + "…" : out;
 }
 
-/// Between quotes that only end the text where it ends.
-std::string quoted(std::string_view text) {
+/// Between quotes that only end the text where it ends. Not named `quoted`, for which std::quoted would be
+/// found.
+std::string in_quotes(std::string_view text) {
   std::string out = "\"";
   for (const char c : text) {
     if (c == '"' || c == '\\') out += '\\';
@@ -63,7 +64,7 @@ class Printer {
   }
   void operator()(const std::string& text) {
     if (full_) {
-      out_ += quoted(text);
+      out_ += in_quotes(text);
       return;
     }
     out_ += '"' + shown(text) + '"';
@@ -81,7 +82,7 @@ class Printer {
     }
     out_ += '{';
     print_items(map, ", ", [&](const auto& entry) {
-      out_ += (full_ ? quoted(entry.first) : shown(entry.first)) + ": ";
+      out_ += (full_ ? in_quotes(entry.first) : shown(entry.first)) + ": ";
       print(entry.second);
     });
     out_ += '}';
