@@ -9,9 +9,21 @@
 
 namespace ordeal::fuzz {
 
+inline void check_request_line(std::string_view bytes, const agent::RequestLine& line) {
+  ORDEAL_CHECK(bytes.starts_with(line.method + " "));
+  std::string_view target = bytes.substr(line.method.size() + 1);
+  target = target.substr(0, target.find_first_of("? "));
+  // A request to a proxy has a scheme and a host before its path, and may leave the path out.
+  if (!target.starts_with('/') && target.find("://") != std::string_view::npos) {
+    ORDEAL_CHECK(line.path == "/" || (line.path.starts_with('/') && target.ends_with(line.path)));
+  } else {
+    ORDEAL_CHECK(line.path == target);
+  }
+}
+
 inline void check_http(std::string_view bytes) {
   const auto line = agent::read_request_line(bytes);
-  ORDEAL_CHECK(!line || bytes.starts_with(line->method + " " + line->path));
+  if (line) check_request_line(bytes, *line);
   const std::size_t size = agent::whole_request_size(bytes);
   ORDEAL_CHECK(size <= bytes.size());
   ORDEAL_CHECK(size == 0 || agent::whole_request_size(bytes.substr(0, size)) == size);

@@ -13,6 +13,7 @@ using namespace std::string_literals;
 const std::vector<std::string> kMessages = {
     "POST /pay?a=1 HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
     "GET / HTTP/1.1\r\nContent-Length: 2\r\n\r\nab",
+    "GET http://bank:80/pay?a=1 HTTP/1.1\r\n\r\n",
     "HTTP/1.1 100 Continue\r\n\r\n",
     "id\1\0\0\1\0\0\0\0\0\0\2db\3lab\0\0\1\0\1"s,
     "\x16\3\3\0\2ab\x17\3\3\0\1a"s,
