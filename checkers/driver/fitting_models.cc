@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/elements.h"
+#include "common/long_number.h"
 
 namespace ordeal {
 namespace {
@@ -22,7 +23,9 @@ Shape shape_of(const HistoryTable& history, Cell cell) {
   if (ValuePool::small_integer(cell) != UINT64_MAX || pool.as_string(cell)) return Shape::kSingle;
   Value made;
   const Value& value = pool.value(cell, made);
-  return value.as_list() != nullptr || value.as_map() != nullptr ? Shape::kMany : Shape::kSingle;
+  if (const Value::Map* map = value.as_map())
+    return as_long_number(*map) != nullptr ? Shape::kSingle : Shape::kMany;
+  return value.as_list() != nullptr ? Shape::kMany : Shape::kSingle;
 }
 
 /// What the operations of a register say of it.

@@ -4,6 +4,7 @@
 #include "checkers/driver/fitting_models.h"
 
 #include "checkers/driver/driver.h"
+#include "common/long_number.h"
 #include "tests/checkers/history_builder.h"
 
 #include <gmock/gmock.h>
@@ -47,6 +48,16 @@ TEST(FittingModels, RowsThatAreAllTheSameAreNoRegister) {
   history.read(2, Value::List{4, 4, 4});
   EXPECT_EQ(judge_as_usual(history).verdict, Verdict::kUnknown);
   EXPECT_THAT(judge_as_usual(history).why, HasSubstr("`ordeal list models` lists them"));
+}
+
+TEST(FittingModels, ALongNumberIsASingleValue) {
+  const Value wide = long_number("18446744073709551617");
+  for (const auto& [written, found] : {std::pair(wide, Value(1)), std::pair(Value(1), wide)}) {
+    HistoryBuilder history;
+    history.write(0, written);
+    history.read(1, found);
+    EXPECT_EQ(judge_as_usual(history).verdict, Verdict::kInvalid) << to_text(written);
+  }
 }
 
 TEST(FittingModels, BalancesAreNoRegister) {
