@@ -82,7 +82,7 @@ std::string LoadReach::text(const std::vector<report::ComponentInfo>& components
   if (!reached.empty())
     return fmt::format("connections led from the entry to {}{}{}{}", fmt::join(reached, ", "),
                        others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "),
-                       others.empty() ? "" : ", which is normal for one that only fetches its work");
+                       others.empty() ? "" : ", which is normal for a component that only fetches its work");
   if (others.empty()) return {};
   return fmt::format("no connection was seen from the entry to {}. {}", fmt::join(others, ", "),
                      better_ ? advice() : "Send requests that use more than the entry");
