@@ -14,8 +14,11 @@ inline void check_request_line(std::string_view bytes, const agent::RequestLine&
   std::string_view target = bytes.substr(line.method.size() + 1);
   target = target.substr(0, target.find_first_of("? "));
   // A request to a proxy has a scheme and a host before its path, and may leave the path out.
-  if (!target.starts_with('/') && target.find("://") != std::string_view::npos) {
-    ORDEAL_CHECK(line.path == "/" || (line.path.starts_with('/') && target.ends_with(line.path)));
+  const std::size_t scheme = target.find("://");
+  if (!target.starts_with('/') && scheme != std::string_view::npos) {
+    const std::string_view rest = target.substr(scheme + 3);
+    const std::string_view host = rest.substr(0, rest.find('/'));
+    ORDEAL_CHECK(line.path == (host == rest ? "/" : rest.substr(host.size())));
   } else {
     ORDEAL_CHECK(line.path == target);
   }
