@@ -63,6 +63,7 @@ add_subdirectory(workloads)
 add_subdirectory(nemesis)
 add_subdirectory(node)
 add_subdirectory(controller)
+add_subdirectory(tools)
 add_subdirectory(checkers/verify)
 
 if(ORDEAL_BENCH)

@@ -186,7 +186,8 @@ function(ordeal_compile_options target)
     # g++ then collects its garbage only above 1.5 GB.
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
     # These folders mostly wait for sockets and processes, or run once. Optimising them takes minutes and saves seconds.
-    if(folder MATCHES "^controller/(campaign|cli|compare|env|experiments|learn|maelstrom|report|reproduce|search|serve|shards|systems)$"
+    if(folder MATCHES "^controller/(campaign|env|maelstrom|report|systems)$"
+       OR folder MATCHES "^tools/(cli|compare|experiments|learn|reproduce|search|serve|shards)$"
        OR folder MATCHES "^(nemesis/(agent|keeper)|node/supervisor)$")
       target_compile_options(${target} PRIVATE ${ORDEAL_LEAST_OPTIMISATION})
     endif()

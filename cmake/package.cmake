@@ -10,7 +10,7 @@ file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/doc/ordeal)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/docs ${CMAKE_BINARY_DIR}/share/doc/ordeal/docs SYMBOLIC) # messages point to it
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE)
 install(FILES README.md CONTRIBUTING.md LICENSE THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
-install(DIRECTORY claims controller/serve/grafana k8s lessons plans systems
+install(DIRECTORY claims tools/serve/grafana k8s lessons plans systems
         DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE
         REGEX "/claims/programs/.*\\.py$"
         PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)

@@ -1,4 +1,4 @@
-# Completion for bash. The program says what fits: see controller/cli/completion.h.
+# Completion for bash. The program says what fits: see tools/cli/completion.h.
 
 _ordeal() {
   local program=${COMP_WORDS[0]/#\~\//$HOME/} word=${COMP_WORDS[COMP_CWORD]} lines files

@@ -1,4 +1,4 @@
-# Completion for fish. The program says what fits: see controller/cli/completion.h.
+# Completion for fish. The program says what fits: see tools/cli/completion.h.
 
 function __ordeal_complete
     set -l words (commandline --current-process --tokenize --cut-at-cursor)

@@ -1,5 +1,5 @@
 #compdef ordeal
-# Completion for zsh. The program says what fits: see controller/cli/completion.h.
+# Completion for zsh. The program says what fits: see tools/cli/completion.h.
 
 local program=${(Q)words[1]} result=1
 local -a lines fitting

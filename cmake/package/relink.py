@@ -13,7 +13,7 @@ import sys
 import urllib.parse
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
-MOVED = {"grafana": "controller/serve/grafana"}  # installed name -> path in the sources
+MOVED = {"grafana": "tools/serve/grafana"}  # installed name -> path in the sources
 
 FENCE = r"(?P<fence>^[ \t]*```(?s:.*?)^[ \t]*```)"
 CODE = r"`[^`]*`"

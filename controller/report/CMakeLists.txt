@@ -30,9 +30,3 @@ ordeal_library(report
   PRIVATE_DEPS Boost::headers ZLIB::ZLIB)
 # By itself, so that a change to a script does not compile the library again.
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-
-# A library of its own, so that the report of a run does not depend on experiments.
-ordeal_library(experiment_pages
-  HEADERS experiments/claim_answer.h experiments/claims_index.h experiments/claims_markdown.h experiments/experiment_page.h experiments/plots.h
-  SOURCES experiments/claim_answer.cc experiments/claims_index.cc experiments/claims_markdown.cc experiments/experiment_page.cc experiments/plots.cc
-  DEPS ordeal::experiments ordeal::report)

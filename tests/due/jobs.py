@@ -35,8 +35,8 @@ SHARDS = {"chart_long_test": 7, "compose_long_test": 6, "disks_docker_test": 4, 
 MINUTES_OF_TEST = {"chart_long_test": 15, "claim_programs_test": 25, "lessons_class_test": 15,
                    "real_applications_test": 20}
 # A test's folder mirrors the folder that it tests. These test others too.
-FOLDERS_OF_TESTS = {"compatibility": ["controller"], "controller/experiments": ["claims"],
-                    "controller/learn": ["lessons"], "controller/sim": ["node", "plans"],
+FOLDERS_OF_TESTS = {"compatibility": ["controller"], "tools/experiments": ["claims"],
+                    "tools/learn": ["lessons"], "controller/sim": ["node", "plans"],
                     "controller/systems": ["systems"], "controller/verdict": VERDICT,
                     "maelstrom": ["controller/maelstrom"], "package": ["run", "test", *PACKAGING]}
 OTHER_LABS = {"far-apart": ("K8S_LAB_LATENCY_MS=20", "every_fault_started every_fault_attached"),
@@ -145,7 +145,7 @@ def source_jobs() -> Iterator[Job]:
 def sanitizer_jobs() -> Iterator[Job]:
     core = ["checkers", "common", "node", "os", "workloads"]
     yield Job("tsan/threads", ctest("tsan", "-j2", "-L", "^threads$"), 6,
-              ["checkers/driver", "controller/experiments", "nemesis/agent", "node/host"], "tsan",
+              ["checkers/driver", "tools/experiments", "nemesis/agent", "node/host"], "tsan",
               "ordeal_build tsan tests_threads", alone=True)
     build = "ordeal_build asan tests_unit tests_campaign trace_hashes"
     for first in range(1, 5):

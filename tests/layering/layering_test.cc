@@ -50,12 +50,11 @@ TEST(Layering, EveryIncludeIsInTheTable) {
   for (const SourceFile& file : files) EXPECT_THAT(check_includes(file), IsEmpty());
 }
 
-TEST(Layering, OnlyApplicationsUseApplications) {
-  for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_groups(file), IsEmpty());
-}
-
-TEST(Layering, TheTableAllowsApplicationsOnlyToApplications) {
-  for (const SourceFile& row : table_as_files()) EXPECT_THAT(check_groups(row), IsEmpty());
+TEST(Layering, TheTableAllowsToolsOnlyToTools) {
+  for (const SourceFile& row : table_as_files()) {
+    if (row.path.starts_with("tools/")) continue;
+    EXPECT_THAT(row.text, ::testing::Not(HasSubstr("\"tools"))) << row.path;
+  }
 }
 
 TEST(Layering, OnlyItsRowKnowsACore) {
@@ -80,10 +79,10 @@ TEST(Rules, RefusesASecondJudge) {
         "Finding f{name, Verdict::kInvalid, why};", "summary.vacuous.emplace_back(code, text);"}) {
     EXPECT_THAT(check_judges({"controller/campaign/finish.cc", line}), ElementsAre(HasSubstr("decides")))
         << line;
+    EXPECT_THAT(check_judges({"tools/cli/main.cc", line}), ElementsAre(HasSubstr("decides"))) << line;
     EXPECT_THAT(check_judges({"controller/verdict/decide.cc", line}), IsEmpty());
   }
-  EXPECT_THAT(check_judges({"controller/cli/main.cc", "if (verdict == RunVerdict::kInvalid) return;"}),
-              IsEmpty());
+  EXPECT_THAT(check_judges({"tools/cli/main.cc", "if (verdict == RunVerdict::kInvalid) return;"}), IsEmpty());
 }
 
 TEST(Layering, SharedCodeDoesNotNameKubernetes) {
@@ -133,30 +132,11 @@ TEST(Rules, AllowsTheFilesOfAFolderWithoutItsSubfolders) {
               ElementsAre(HasSubstr("may not include")));
 }
 
-TEST(Rules, RefusesApplicationOutsideOfApplications) {
-  for (const std::string header : {"controller/search/search.h", "controller/report/experiments/plots.h"}) {
-    const std::string line = "#include \"" + header + "\"\n";
-    for (const std::string folder : {"controller/campaign", "controller/env/k8s", "controller/report"})
-      EXPECT_THAT(check_groups({folder + "/x.cc", line}), ElementsAre(HasSubstr("uses " + header)));
-    EXPECT_THAT(check_groups({"controller/cli/x.cc", line}), IsEmpty());
-  }
-  EXPECT_THAT(check_groups({"controller/campaign/x.cc", "#include \"controller/report/report.h\"\n"}),
-              IsEmpty());
-}
-
-TEST(Rules, RefusesApplicationInTheRowOfAnEngineFolder) {
-  const std::vector<SourceFile> rows = table_as_files();
-  const auto row = std::ranges::find(rows, "controller/campaign", &SourceFile::path);
-  ASSERT_NE(row, rows.end());
-  EXPECT_THAT(row->text, HasSubstr("#include \"controller/plan\"\n"));
-  for (const std::string added : {"controller/learn", "controller/experiments/*", "controller"}) {
-    EXPECT_THAT(check_groups({row->path, row->text + "#include \"" + added + "\"\n"}),
-                ElementsAre(HasSubstr("uses " + added)));
-  }
-}
-
-TEST(Rules, RefusesControllerFolderWithoutAGroup) {
-  EXPECT_THAT(check_groups({"controller/runner/x.cc", ""}), ElementsAre(HasSubstr("in no group")));
+TEST(Rules, RefusesToolsInTheController) {
+  const std::string line = "#include \"tools/search/search.h\"\n";
+  for (const std::string folder : {"controller/campaign", "controller/env/k8s", "controller/report"})
+    EXPECT_THAT(check_includes({folder + "/x.cc", line}), ElementsAre(HasSubstr("may not include tools/")));
+  EXPECT_THAT(check_includes({"tools/cli/x.cc", line}), IsEmpty());
 }
 
 TEST(Rules, FindsCycleOfTopLevelFolders) {

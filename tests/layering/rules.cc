@@ -165,7 +165,7 @@ bool names_core(std::string_view code, std::string_view core) {
 /// Where a core may be named: its folder, its row, and the list of the rows; tests and benchmarks.
 bool may_name(std::string_view path, std::string_view core) {
   // It names the protocol that students write, which is not our core.
-  if (path == "controller/ticks/message_rules.h") return true;
+  if (path == "tools/ticks/message_rules.h") return true;
   return in_folder(path, fmt::format("node/{}", core)) ||
          has_prefix(path, fmt::format("node/protocols/{}", core)) || path == "node/protocols/rows.h" ||
          path == "node/protocols/catalog.cc" || in_folder(path, "tests") || in_folder(path, "bench");
@@ -246,8 +246,8 @@ Faults check_environments(const SourceFile& file) {
   // Its folder, the registry, the pods of --parallel, the flags, the titles of environments in reports, and
   // the readers of charts and manifests.
   for (const std::string_view own :
-       {"controller/env/k8s", "controller/env/places.cc", "controller/shards", "controller/cli",
-        "controller/experiments/words.cc", "controller/systems/application", "tests", "bench"}) {
+       {"controller/env/k8s", "controller/env/places.cc", "tools/shards", "tools/cli",
+        "tools/experiments/words.cc", "controller/systems/application", "tests", "bench"}) {
     if (in_folder(file.path, own)) return {};
   }
   Faults faults;
@@ -264,18 +264,19 @@ Faults check_environments(const SourceFile& file) {
 }
 
 Faults check_judges(const SourceFile& file) {
-  if (!in_folder(file.path, "controller") || in_folder(file.path, "controller/verdict")) return {};
+  if (!in_folder(file.path, "controller") && !in_folder(file.path, "tools")) return {};
+  if (in_folder(file.path, "controller/verdict")) return {};
   // These read a verdict or a reason that is written in a file.
-  const std::set<std::string> readers = {"controller/learn/lesson.cc", "controller/search/record.cc",
-                                         "controller/serve/run_metrics.cc", "controller/shards/seed_line.cc",
+  const std::set<std::string> readers = {"tools/learn/lesson.cc", "tools/search/record.cc",
+                                         "tools/serve/run_metrics.cc", "tools/shards/seed_line.cc",
                                          "controller/store/run_json.cc"};
   // These are checkers, whose findings are evidence for the verdict.
-  const std::set<std::string> checkers = {"controller/learn/own_history.cc",
+  const std::set<std::string> checkers = {"tools/learn/own_history.cc",
                                           "controller/maelstrom/conclusion.cc",
                                           "controller/sim/simulation.cc",
                                           "controller/systems/external/log_checker.cc",
                                           "controller/systems/external/program_checker.cc",
-                                          "controller/ticks/explain.cc"};
+                                          "tools/ticks/explain.cc"};
   if (readers.contains(file.path)) return {};
   std::string code;
   bool in_comment = false;
@@ -293,7 +294,7 @@ Faults check_judges(const SourceFile& file) {
     made.insert(made.end(),
                 {",Verdict::kInvalid,std::", ",Verdict::kInvalid,fmt::", ",Verdict::kInvalid,why"});
   // An experiment has a list of the same name, of its vacuous runs.
-  if (!in_folder(file.path, "controller/run") && !in_folder(file.path, "controller/experiments"))
+  if (!in_folder(file.path, "controller/run") && !in_folder(file.path, "tools/experiments"))
     made.insert(made.end(), {"vacuous.emplace", "vacuous.push_back", "vacuous.insert", "vacuous.clear",
                              "vacuous={", "VacuousReason(", "VacuousReason{", ".blame("});
   Faults faults;

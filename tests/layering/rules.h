@@ -20,9 +20,6 @@ using Faults = std::vector<std::string>;
 /// pure folder, a header that brings in sockets, files, threads, clocks or chance.
 [[nodiscard]] Faults check_includes(const SourceFile& file);
 
-/// A file of controller/ that is in no group of its README, or that includes an application without being
-/// one. The table cannot allow this.
-[[nodiscard]] Faults check_groups(const SourceFile& file);
 /// Each row of the table, as a file that includes all that the row allows.
 [[nodiscard]] std::vector<SourceFile> table_as_files();
 
@@ -39,7 +36,7 @@ using Faults = std::vector<std::string>;
 /// Code that all environments share, and that names Kubernetes. Comments are free.
 [[nodiscard]] Faults check_environments(const SourceFile& file);
 
-/// Code of the controller that makes a run invalid or vacuous, outside of controller/verdict and the
+/// Code of controller/ or tools/ that makes a run invalid or vacuous, outside of controller/verdict and the
 /// examiner. Anybody may compare and copy verdicts.
 [[nodiscard]] Faults check_judges(const SourceFile& file);
 

@@ -24,7 +24,7 @@ interface Recording {
   events: RunEvent[];
 }
 
-/** What controller/ticks/debugger.cc adds. */
+/** What tools/ticks/debugger.cc adds. */
 interface Branching {
   /** By the number in a message's slot. */
   messages: [type: string, number: number][];

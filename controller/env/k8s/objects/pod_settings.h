@@ -1,6 +1,6 @@
 #pragma once
 // Resources, placement, pull secrets, labels and annotations for the pods that Ordeal makes, and the question
-// whether a namespace admits such a pod. The flags are in controller/cli/pod_options.h.
+// whether a namespace admits such a pod. The flags are in tools/cli/pod_options.h.
 
 #include "controller/env/k8s/api/api.h"
 #include "controller/env/k8s/api/json.h"

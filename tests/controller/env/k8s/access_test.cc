@@ -1,4 +1,4 @@
-// Kubeconfigs and proxies, by kubectl's rules. tests/controller/cli/kubeconfig_test.py has the cases that
+// Kubeconfigs and proxies, by kubectl's rules. tests/tools/cli/kubeconfig_test.py has the cases that
 // need TLS, a proxy or a terminal.
 
 #include "controller/env/k8s/api/api.h"

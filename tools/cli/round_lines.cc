@@ -1,0 +1,48 @@
+#include "tools/cli/round_lines.h"
+
+#include "common/user_text.h"
+#include "controller/campaign/run_so_far.h"
+#include "controller/report/node_names.h"
+#include "controller/report/round_table.h"
+#include "controller/timeline/wording.h"
+#include "os/clocks.h"
+
+#include <fmt/format.h>
+
+namespace ordeal::cli {
+
+std::string round_line(const report::RoundResult& round, std::optional<Duration> left) {
+  const std::string recovery =
+      round.recovered_in ? "recovered in " + report::round_cell(round, "recovered in") : "no recovery seen";
+  std::string line = fmt::format("round {:<2} {:<36} {:>4} served  {:<19}", round.number,
+                                 terminal_text(round.name), report::round_cell(round, "served"), recovery);
+  const std::string exits =
+      round.exits.empty() && !round.forced_stop ? "" : report::round_cell(round, "exits");
+  for (const std::string& part :
+       {left ? report::time_left_words(*left) + " left" : "", report::unsettled_words(round), exits}) {
+    if (!part.empty()) line += fmt::format("  {:<10}", part);
+  }
+  return line.erase(line.find_last_not_of(' ') + 1);
+}
+
+std::vector<std::string> RoundLines::take(const RunProgress& progress) {
+  // The history is read whole each time. A long one then gets at most a twentieth of one processor.
+  constexpr std::int64_t kRestFactor = 20;
+  const bool is_last = progress.phase > RunPhase::kHealing;
+  const MonotonicTime began = os::monotonic_now();
+  if (is_done_ || (!is_last && (progress.faults_asked <= faults_read_ || began < rests_until_))) return {};
+  faults_read_ = progress.faults_asked;
+  const Result<report::ReportInput> so_far = campaign::read_run_so_far(run_, plan_);
+  rests_until_ = began + (os::monotonic_now() - began) * kRestFactor;
+  is_done_ = is_last || (!so_far.ok() && so_far.error().code == ErrorCode::kResourceExhausted);
+  if (!so_far.ok() && is_done_ && progress.faults_asked > 0)
+    return {"note: the table will have the further rounds, because the history cannot be followed: " +
+            so_far.error().message};
+  std::vector<std::string> lines;
+  for (; so_far.ok() && shown_ + (is_last ? 0 : 1) < so_far->rounds.size(); ++shown_)
+    lines.push_back(
+        report::with_node_names(round_line(so_far->rounds[shown_], progress.left), plan_.system.node_names));
+  return lines;
+}
+
+}  // namespace ordeal::cli

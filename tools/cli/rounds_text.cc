@@ -1,0 +1,100 @@
+#include "tools/cli/rounds_text.h"
+
+#include "common/user_text.h"
+#include "controller/report/known_text.h"
+#include "controller/report/round_table.h"
+#include "controller/run/command_terms.h"
+#include "controller/timeline/wording.h"
+#include "tools/cli/terminal.h"
+#include "tools/cli/text_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace ordeal::cli {
+namespace {
+
+constexpr std::size_t kRoundsShownMax = 20;
+constexpr std::size_t kRoundsBesideFailure = 5;
+constexpr std::size_t kRoundReasonMax = 200;
+
+/// Its column `data` says why it failed.
+bool has_only_wrong_data(const report::RoundResult& round) {
+  return round.outcome == report::RoundOutcome::kFailed && !round.never_recovered &&
+         !round.anomalies.empty() && std::ranges::all_of(round.anomalies, &report::RoundAnomaly::of_data);
+}
+
+/// Each reason once, with its rounds.
+std::vector<std::string> reason_lines(const std::vector<report::RoundResult>& shown, bool clips) {
+  std::vector<std::pair<std::string, std::vector<std::uint32_t>>> reasons;
+  for (const report::RoundResult& round : shown) {
+    if (round.why.empty() || report::has_only_known(round) || (clips && has_only_wrong_data(round))) continue;
+    auto same = std::ranges::find_if(reasons, [&](const auto& each) { return each.first == round.why; });
+    if (same == reasons.end()) same = reasons.insert(same, {round.why, {}});
+    same->second.insert(std::ranges::upper_bound(same->second, round.number), round.number);
+  }
+  std::vector<std::string> lines;
+  for (const auto& [why, numbers] : reasons) {
+    const std::string text = terminal_text(why, why.size());
+    lines.push_back(fmt::format("{}: {}", report::round_list_words(numbers),
+                                clips ? report::clip(text, kRoundReasonMax) : text));
+  }
+  return lines;
+}
+
+}  // namespace
+
+std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::optional<std::size_t> columns,
+                        bool is_brief) {
+  if (rounds.empty()) return "";
+  std::vector<report::RoundResult> shown = report::worst_first(rounds);
+  // Beside failures, the rounds that passed only fill the screen.
+  const auto unpassed =
+      static_cast<std::size_t>(std::ranges::count_if(rounds, [](const report::RoundResult& round) {
+        return round.outcome != report::RoundOutcome::kPassed;
+      }));
+  const bool has_failure = shown.front().outcome == report::RoundOutcome::kFailed;
+  const std::size_t most = is_brief      ? kRoundsBesideFailure
+                           : has_failure ? std::clamp(unpassed, kRoundsBesideFailure, kRoundsShownMax)
+                                         : kRoundsShownMax;
+  if (columns && shown.size() > most) shown.resize(most);
+  const std::size_t width = columns.value_or(std::string::npos);
+  std::vector<TextRow> rows = {TextRow(report::kRoundColumns.begin(), report::kRoundColumns.end())};
+  for (const report::RoundResult& round : shown) {
+    const report::RoundCells cells = report::round_cells(round);
+    rows.emplace_back(cells.begin(), cells.end());
+  }
+  std::string out = text_table(rows, width);
+  std::string counts = report::round_counts_words(rounds);
+  if (shown.size() < rounds.size())
+    counts += fmt::format(". These are the worst {}. --verbose and the report show all", shown.size());
+  out += wrap_line(counts, width, 2) + '\n';
+  for (const std::string& line : reason_lines(shown, columns.has_value()))
+    out += wrap_line("  " + line, width, 4) + '\n';
+  for (const std::string& line : report::known_lines(rounds))
+    out += wrap_line("  known: " + terminal_text(line, line.size()), width, 4) + '\n';
+  return out + '\n';
+}
+
+std::string rounds_text(const campaign::RunResult& result) {
+  return rounds_text(result.verdict.rounds, is_verbose() ? std::nullopt : std::optional(output_columns()),
+                     /*is_brief=*/std::ranges::count(result.verdict.findings, kRaces, &Finding::checker) > 0);
+}
+
+std::string replay_text(const campaign::RunResult& result) {
+  const std::vector<report::RoundResult> failed = report::first_failures(result.verdict.rounds);
+  std::string out;
+  // The table begins with the worst round, and the finding above it is usually of the earliest.
+  const auto earliest = std::ranges::min_element(failed, {}, &report::RoundResult::number);
+  for (std::size_t i = 0; i < failed.size(); ++i) {
+    if (!out.empty() && !is_verbose() && failed[i].number != earliest->number) continue;
+    // Not wrapped, because somebody copies it.
+    if (const std::string command = report::replay_command(result.info, failed[i]); !command.empty())
+      out += fmt::format("round {} alone: {}\n", failed[i].number, terminal_text(command, command.size()));
+  }
+  return out;
+}
+
+}  // namespace ordeal::cli

@@ -1,0 +1,289 @@
+#include "tools/experiments/pages/claims_index.h"
+
+#include "controller/report/page.h"
+#include "tools/experiments/pages/claim_answer.h"
+#include "tools/experiments/setup.h"
+#include "tools/experiments/words.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <functional>
+#include <map>
+
+namespace ordeal::experiments {
+namespace {
+
+using report::escape_html;
+
+ClaimList in_order_of_episodes(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  ClaimList ordered;
+  for (const Episode& episode : series.episodes) {
+    for (const MeasuredClaim& claim : claims) {
+      if (claim.experiment.claim->episodes.front() == episode.id) ordered.push_back(&claim);
+    }
+  }
+  return ordered;
+}
+
+bool is_stated(const MeasuredClaim* claim) {
+  return claim->experiment.claim->stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode;
+}
+
+std::string statement_link(const MeasuredClaim& claim) {
+  std::string statement = escape_html(question_of(claim.experiment));
+  if (claim.shown().leading() == nullptr) return statement;
+  return fmt::format(R"(<a href="{}">{}</a>)", page_of(claim), statement);
+}
+
+/// The outcome, or the verdict of a claim without a stance. Requires: it was measured.
+std::string tally_word(const MeasuredClaim& claim) {
+  if (claim.outcome() == Outcome::kBeyond) return "further";
+  return std::string(has_stance(claim.experiment) ? to_text(claim.outcome())
+                                                  : to_text(claim.shown().leading()->answer));
+}
+
+std::string tally_of(const ClaimList& claims, std::size_t errata) {
+  std::map<std::pair<Outcome, std::string>, std::size_t> tally;
+  if (errata > 0) tally[{Outcome::kCorrected, "corrected without an experiment"}] = errata;
+  for (const MeasuredClaim* claim : claims) {
+    if (claim->shown().leading() != nullptr) ++tally[{claim->outcome(), tally_word(*claim)}];
+  }
+  std::vector<std::string> parts;
+  parts.reserve(tally.size());
+  for (const auto& [result, count] : tally) parts.push_back(fmt::format("{} {}", count, result.second));
+  return fmt::format("{}", fmt::join(parts, ", "));
+}
+
+ClaimList own_claims_of(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  ClaimList own = claims_of(episode, claims);
+  std::erase_if(own, [&](const MeasuredClaim* claim) { return is_related(episode, *claim); });
+  return own;
+}
+
+std::string claim_html(const MeasuredClaim& claim) {
+  const Experiment& experiment = claim.experiment;
+  const Judgement* leading = claim.shown().leading();
+  if (leading == nullptr) {
+    return fmt::format("<p>{}<br><small>Not measured yet. Run <code>ordeal claims run {}</code>.</small></p>",
+                       statement_link(claim), experiment.name);
+  }
+  std::string source = fmt::format("{} {}", claim.is_own() ? "Your result." : "A published result.",
+                                   standing_sentences(experiment, claim.shown()));
+  if (claim.is_own() && claim.published.leading() != nullptr)
+    source += fmt::format(" The published answer: {}.", answer_words(claim, claim.published));
+  return fmt::format("<p>{}<br><strong>{}.</strong> {}<br><small>{}</small></p>", statement_link(claim),
+                     escape_html(answer_words(claim, claim.shown())),
+                     escape_html(answer_details(claim, claim.shown())), escape_html(source));
+}
+
+std::string episode_row(const std::string& heading, const std::string& html) {
+  return fmt::format(R"(<tr><th scope="row">{}</th><td>{}</td></tr>)", heading, html);
+}
+
+std::string episode_table(const std::string& rows) {
+  return R"(<table class="episodes"><tbody>)" + rows + "</tbody></table>";
+}
+
+std::string claims_table(const Series& series, const ClaimList& claims) {
+  std::string rows;
+  for (const MeasuredClaim* claim : claims) {
+    const std::vector<std::string>& ids = claim->experiment.claim->episodes;
+    const auto first = std::ranges::find(series.episodes, ids.front(), &Episode::id);
+    rows += episode_row(
+        fmt::format("{}<br><small>{}</small>", escape_html(fmt::format("{}", fmt::join(ids, ", "))),
+                    escape_html(first->topic)),
+        claim_html(*claim));
+  }
+  return episode_table(rows);
+}
+
+std::string episodes_table(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  std::string rows;
+  for (const Episode& episode : series.episodes) {
+    std::string html;
+    for (const std::string& erratum : episode.errata)
+      html += "<p><strong>Corrected without an experiment.</strong> " + escape_html(erratum) + "</p>";
+    for (const MeasuredClaim* claim : claims_of(episode, claims)) {
+      html +=
+          is_related(episode, *claim) ? "<p>Related: " + statement_link(*claim) + "</p>" : claim_html(*claim);
+    }
+    for (const auto& [title, path] : episode.examples)
+      html += fmt::format("<p>Example: {}, in <code>{}</code>.</p>", escape_html(title), escape_html(path));
+    if (const std::string untested = untested_words(episode, claims); !untested.empty())
+      html += fmt::format(R"(<p class="lead">Not tested: {}</p>)", escape_html(untested));
+    rows += episode_row(fmt::format(R"(<span id="{}">{}</span><br><small>{}</small>)", slug_of(episode),
+                                    escape_html(episode.id), escape_html(episode.topic)),
+                        html);
+  }
+  return episode_table(rows);
+}
+
+std::string episode_links(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  std::string items;
+  for (const Episode& episode : series.episodes) {
+    if (!has_page(episode, claims)) continue;
+    items += fmt::format(R"(<li><a href="#{}">{} {}</a>{}</li>)", slug_of(episode), escape_html(episode.id),
+                         escape_html(episode.topic),
+                         outcome_of(episode, claims) == Outcome::kCorrected ? " <em>corrected</em>" : "");
+  }
+  return R"(<ul class="episode-links">)" + items + "</ul>";
+}
+
+}  // namespace
+
+Outcome MeasuredClaim::outcome() const {
+  const Judgement* leading = shown().leading();
+  return leading == nullptr ? Outcome::kUndecided : outcome_of(experiment, leading->answer);
+}
+
+ClaimList claims_of(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  ClaimList found;
+  for (const MeasuredClaim& claim : claims) {
+    if (std::ranges::count(claim.experiment.claim->episodes, episode.id) > 0) found.push_back(&claim);
+  }
+  for (const MeasuredClaim& claim : claims) {
+    if (is_related(episode, claim)) found.push_back(&claim);
+  }
+  return found;
+}
+
+bool is_related(const Episode& episode, const MeasuredClaim& claim) {
+  return std::ranges::count(claim.experiment.claim->related, episode.id) > 0 &&
+         std::ranges::count(claim.experiment.claim->episodes, episode.id) == 0;
+}
+
+std::vector<std::pair<std::string, ClaimList>> claims_by_topic(const Series& series,
+                                                               const std::vector<MeasuredClaim>& claims) {
+  std::vector<std::pair<std::string, ClaimList>> topics;
+  for (const MeasuredClaim* claim : in_order_of_episodes(series, claims)) {
+    if (is_stated(claim)) continue;
+    const std::string& named = claim->experiment.claim->topic;
+    const std::string topic = named.empty() ? "Other claims" : named;
+    auto found = std::ranges::find_if(topics, [&](const auto& known) { return known.first == topic; });
+    if (found == topics.end()) found = topics.insert(found, {topic, {}});
+    found->second.push_back(claim);
+  }
+  return topics;
+}
+
+ClaimList stated_claims(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  ClaimList stated = in_order_of_episodes(series, claims);
+  std::erase_if(stated, std::not_fn(is_stated));
+  return stated;
+}
+
+bool has_page(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  return !episode.errata.empty() || !episode.examples.empty() || !claims_of(episode, claims).empty();
+}
+
+std::string slug_of(const Episode& episode) {
+  std::string slug = "episode." + episode.id;  // No claim's name has a dot.
+  std::ranges::replace_if(
+      slug, [](unsigned char c) { return std::isalnum(c) == 0 && c != '.'; }, '-');
+  return slug;
+}
+
+Outcome outcome_of(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  if (!episode.errata.empty()) return Outcome::kCorrected;
+  Outcome outcome = Outcome::kUndecided;
+  for (const MeasuredClaim* claim : own_claims_of(episode, claims)) {
+    if (claim->outcome() == Outcome::kCorrected) return Outcome::kCorrected;
+    outcome = std::min(outcome, claim->outcome());
+  }
+  return outcome;
+}
+
+std::string tally_words(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  return tally_of(own_claims_of(episode, claims), episode.errata.size());
+}
+
+std::string rival_sentences(const MeasuredClaim& claim) {
+  const Judgement* own = claim.shown().leading();
+  if (claim.rival.empty() || own == nullptr) return {};
+  const MeasuredClaim& rival = claim.rival.front();
+  const Judgement* other = rival.shown().leading();
+  if (other == nullptr) return "Its rival setting is not measured yet.";
+  const bool is_decided = own->answer < Answer::kInconclusive && other->answer < Answer::kInconclusive;
+  const char* lead = !is_decided                    ? "In another setting"
+                     : own->answer == other->answer ? "The same verdict in another setting"
+                                                    : "A different verdict in another setting";
+  return fmt::format("{} ({}): {}", lead, environment_words(other->environment),
+                     finding_of(rival.experiment, *other));
+}
+
+std::string setup_text(const MeasuredClaim& claim) {
+  return setup_text(claim.experiment, claim.rival.empty() ? nullptr : &claim.rival.front().experiment);
+}
+
+std::string untested_words(const Episode& episode, const std::vector<MeasuredClaim>& claims) {
+  const bool bare = episode.untested.empty() && claims_of(episode, claims).empty();
+  return bare ? "All of it. No experiment has been written for it yet." : episode.untested;
+}
+
+std::string tally_words(const std::vector<MeasuredClaim>& claims) {
+  ClaimList all;
+  for (const MeasuredClaim& claim : claims) all.push_back(&claim);
+  return tally_of(all, 0);
+}
+
+std::string coverage_sentences(const std::vector<MeasuredClaim>& claims) {
+  std::size_t real = 0;
+  std::size_t simulated = 0;
+  std::size_t reduced = 0;
+  std::size_t illustrations = 0;
+  for (const MeasuredClaim& claim : claims) {
+    const Judgement* leading = claim.shown().leading();
+    if (leading == nullptr) continue;
+    illustrations += claim.outcome() == Outcome::kIllustrated ? 1 : 0;
+    if (claim.outcome() == Outcome::kIllustrated) continue;
+    ++(claim.shown().real() != nullptr ? real : simulated);
+    if (leading->rounds < claim.experiment.rounds_in(leading->environment)) ++reduced;
+  }
+  std::string words =
+      fmt::format("Claims: {}. Tested in a real environment: {}. Tested in the simulator only: {}.",
+                  claims.size(), real, simulated);
+  if (illustrations > 0) words += fmt::format(" Only illustrated: {}.", illustrations);
+  if (claims.size() > real + simulated + illustrations)
+    words += fmt::format(" Not measured yet: {}.", claims.size() - real - simulated - illustrations);
+  if (reduced > 0) words += fmt::format(" Verdicts from fewer runs than planned: {}.", reduced);
+  const auto is_piloted = [](const MeasuredClaim& claim) { return claim.experiment.claim->piloted; };
+  if (const auto piloted = std::ranges::count_if(claims, is_piloted); piloted > 0)
+    words += fmt::format(" Piloted before their rule was written: {}.", piloted);
+  words += " A figure for comparison may come from a control of only two runs.";
+  if (simulated > 0) {
+    words +=
+        " The simulator runs the same code as real nodes, or a claim's own program. It models the network "
+        "and the disks and has no "
+        "processor cost. Treat a figure from the simulator alone as provisional.";
+  }
+  return words;
+}
+
+std::string page_of(const MeasuredClaim& claim) {
+  const Experiment& experiment = claim.experiment;
+  return claim.is_own() ? fmt::format("{}/{}/report.html", experiment.name, experiment.hash)
+                        : fmt::format("published/{}.html", experiment.name);
+}
+
+std::string render_claims_index(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  report::Page page{"Claims", series.title};
+  page.extra_styles = {&report::assets::experiment_css};
+  page.summary = fmt::format(
+      R"(<section aria-label="Tally"><p>{} {}</p>{}<p><strong>{}.</strong> {}</p><p class="lead">{}</p></section>)",
+      escape_html(series.about), escape_html(series.numbering), episode_links(series, claims),
+      tally_words(claims), kOutcomesExplained, coverage_sentences(claims));
+  if (const ClaimList stated = stated_claims(series, claims); !stated.empty())
+    page.sections.push_back(
+        {"statements", "Statements", {"What the episodes state", claims_table(series, stated)}});
+  std::string topics;
+  for (const auto& [topic, list] : claims_by_topic(series, claims))
+    topics += "<h3>" + escape_html(topic) + "</h3>" + claims_table(series, list);
+  page.sections.push_back({"topics", "Further", {"Further questions", topics}});
+  page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
+  return report::render_page(page);
+}
+
+}  // namespace ordeal::experiments

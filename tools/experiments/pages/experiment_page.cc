@@ -1,0 +1,362 @@
+#include "tools/experiments/pages/experiment_page.h"
+
+#include "common/text_parts.h"
+#include "controller/report/page.h"
+#include "controller/store/store.h"
+#include "tools/experiments/finding.h"
+#include "tools/experiments/pages/claim_answer.h"
+#include "tools/experiments/pages/claims_index.h"
+#include "tools/experiments/pages/plots.h"
+#include "tools/experiments/setup.h"
+#include "tools/experiments/words.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+namespace ordeal::experiments {
+namespace {
+
+using report::cards_table;
+using report::escape_html;
+using report::SectionContent;
+
+struct Look {
+  const char* style;  ///< a class of report.css
+  const char* mark;
+  const char* meaning;
+};
+
+const Look& look_of(Answer answer) {
+  static constexpr std::array<Look, 5> kLooks = {{
+      {"valid", "✓", "It held in every case that was tested."},
+      {"invalid", "✗", "It failed in every case that was tested."},
+      {"unknown", "±", "It held in some cases and failed in others."},
+      {"vacuous", "?", "The runs varied too much, or lay too close to a bound, to decide."},
+      {"vacuous", "∅", "The experiment did not work as designed, so its figures decide nothing."},
+  }};
+  return kLooks[static_cast<std::size_t>(answer)];
+}
+
+std::string tag_html(std::string_view style, std::string_view text) {
+  return fmt::format(R"(<span class="tag {}">{}</span>)", style, escape_html(text));
+}
+
+std::string paragraph(const std::string& text, std::string_view style = "") {
+  if (text.empty()) return {};
+  return style.empty() ? "<p>" + escape_html(text) + "</p>"
+                       : fmt::format(R"(<p class="{}">{}</p>)", style, escape_html(text));
+}
+
+/// One for each line of the text.
+std::string paragraphs(const std::string& text) {
+  std::string html;
+  for (const std::string& line : split_at<std::string>(text, "\n")) html += paragraph(line);
+  return html;
+}
+
+/// Records may have been copied from elsewhere, so only a plain path within the store becomes a link.
+std::string run_link(const RunRecord& record, std::uint64_t seed) {
+  const std::string& directory = record.directory;
+  const std::size_t slash = directory.find('/');
+  const auto is_plain = [](const std::string& part) { return report::directory_name(part) == part; };
+  if (slash == std::string::npos || !is_plain(directory.substr(0, slash)) ||
+      !is_plain(directory.substr(slash + 1)))
+    return fmt::format("seed {}", seed);
+  return fmt::format(R"(<a href="../../../{}/{}">seed&nbsp;{}</a>)", directory, report::file_names::kReport,
+                     seed);
+}
+
+/// Keeps a percent sign on the line of its number.
+std::string with_unbroken_shares(std::string text) {
+  return replace_all(std::move(text), " %", "&nbsp;%");
+}
+
+/// `claim` is null for the page that a run writes, which does not know the rival's result.
+std::string verdict_summary(const Experiment& experiment, const Results& results,
+                            const MeasuredClaim* claim) {
+  const Judgement& leading = *results.leading();
+  const MeasuredClaim alone{experiment, {}};
+  const MeasuredClaim& asked = claim != nullptr ? *claim : alone;
+  const Look& look =
+      look_of(experiment.claim && rival_decides(asked, results) ? Answer::kDepends : leading.answer);
+  std::string html = fmt::format(R"(<section class="verdict {}" aria-label="Verdict">)", look.style);
+  html += paragraph(disagreement_sentence(results), "notice");
+  html += fmt::format(R"(<p class="stamp"><span class="mark" aria-hidden="true">{}</span>{}</p>)", look.mark,
+                      experiment.claim ? escape_html(answer_words(asked, results))
+                                       : as_title(std::string(to_text(leading.answer))));
+  for (const std::string& sentence : experiment.claim ? std::vector{answer_details(asked, results)}
+                                                      : finding_sentences(experiment, leading))
+    html += with_unbroken_shares(paragraph(sentence, "says"));
+  std::string lead =
+      fmt::format("{} {}", experiment.claim ? standing_sentences(experiment, results) : look.meaning,
+                  evidence_sentences(experiment, results));
+  if (results.environments.size() > 1) {
+    lead += fmt::format(" The figures above are from the runs {} {}.",
+                        leading.environment == kSimulator ? "in the" : "on",
+                        environment_words(leading.environment));
+  }
+  return html + paragraph(lead, "lead") + "</section>";
+}
+
+SectionContent setup_section(const Experiment& experiment, const Results& results,
+                             const MeasuredClaim* claim) {
+  std::string html = paragraphs(experiment.setup);
+  if (experiment.claim) {
+    for (const std::string& sentence : disclosure_sentences(experiment)) html += paragraph(sentence);
+  }
+  html += R"(<details><summary>The plans, with every setting</summary><pre class="setup">)" +
+          escape_html(claim != nullptr ? setup_text(*claim) : setup_text(experiment)) + "</pre></details>";
+  std::string terms =
+      "A plan is one combination of settings. Each plan is run repeatedly, with different random seeds.";
+  if (results.simulated() != nullptr && program_of(experiment).empty())
+    terms +=
+        " The simulator runs the same protocol code as real processes, but models the network and the disks.";
+  return {"What was done", html + paragraph(terms, "lead")};
+}
+
+SectionContent result_section(const Experiment& experiment, const Results& results) {
+  const std::string plot = checks_plot(experiment, results);
+  if (plot.empty()) return {};
+  std::string html =
+      R"(<div class="scroll" tabindex="0">)" + curves_plot(experiment, results) + plot + "</div>";
+  if (experiment.claim && !has_stance(experiment))
+    html += paragraph("Green means that the claim held. It does not always mean that the system did well.",
+                      "lead");
+  const auto has_dots = [](const Rule& rule) { return !rule.control && rule.unit() != Unit::kFlag; };
+  if (std::any_of(experiment.rules.begin(), experiment.rules.end(), has_dots))
+    html += paragraph(
+        "Each dot is a run. The vertical line is the median, and the horizontal line is its 95 % interval.",
+        "lead");
+  for (const std::string& sentence : caveat_sentences(experiment, results))
+    html += paragraph(sentence, "lead");
+  return {"What was found", html};
+}
+
+SectionContent rival_section(const MeasuredClaim* claim) {
+  if (claim == nullptr || claim->rival.empty() || claim->rival.front().shown().leading() == nullptr)
+    return {};
+  const MeasuredClaim& rival = claim->rival.front();
+  return {"The rival setting", with_unbroken_shares(paragraph(rival_sentences(*claim))) +
+                                   result_section(rival.experiment, rival.shown()).body};
+}
+
+SectionContent background_section(const Experiment& experiment, const Results& results) {
+  if (!experiment.claim) return {};
+  const Claim& claim = *experiment.claim;
+  std::string html = fmt::format("<h3>What the series says ({})</h3>",
+                                 escape_html(fmt::format("{}", fmt::join(claim.episodes, ", "))));
+  html += paragraph(fmt::format("{}: {}", has_stance(experiment) ? stance_words(experiment) : "The statement",
+                                experiment.statement));
+  html += paragraph(claim.context);
+  html += paragraph(source_sentence(claim), "lead");
+  html += "<h3>What theory predicts</h3>" + paragraph(claim.theory);
+  if (claim.expect) {
+    const bool met = *claim.expect == results.leading()->answer;
+    html += paragraph(fmt::format("The predicted verdict was “{}”. The measured verdict {}.",
+                                  to_text(*claim.expect), met ? "is the same" : "differs"),
+                      met ? "lead" : "notice");
+  }
+  return {"The episode and the theory", html};
+}
+
+/// A control starts from the first cell, so its label may name a level that the control then replaces.
+std::string panel_title(const Experiment& experiment, std::size_t plan) {
+  const std::string& label = experiment.plans[plan].label;
+  const auto first =
+      std::find_if(experiment.trials.begin(), experiment.trials.end(),
+                   [&](const Trial& trial) { return trial.plan == plan || trial.baseline == plan; });
+  if (label.empty()) return "The plan as written";
+  if (first == experiment.trials.end()) return label;
+  const Rule& rule = experiment.rules[first->rule];
+  if (!rule.label.empty() && first->plan != plan) {
+    const std::string cell = experiment.cells[first->cell].label();
+    return fmt::format("The baseline of {}{}", rule.label,
+                       cell.empty() || rule.control ? "" : " (" + cell + ")");
+  }
+  if (!rule.control || rule.with.empty() || first->plan != plan) return label;
+  if (!rule.label.empty()) return "Control: " + rule.label;
+  std::string title = "Control: ";
+  for (const std::string& level : experiment.cells[first->cell].levels) {
+    const std::size_t equals = level.find(" = ");
+    const bool replaced = equals != std::string::npos &&
+                          (", " + rule.with).find(", " + level.substr(0, equals + 3)) != std::string::npos;
+    if (!replaced) title += level + ", ";
+  }
+  return title + rule.with;
+}
+
+SectionContent goodput_section(const Experiment& experiment, const Results& results) {
+  constexpr std::size_t kPanelsMax = 16;
+  // Where only correctness is asked about, these plots distract from the answer.
+  const auto is_flag = [](const Rule& rule) { return rule.unit() == Unit::kFlag; };
+  if (std::all_of(experiment.rules.begin(), experiment.rules.end(), is_flag)) return {};
+  std::string panels;
+  for (std::size_t plan = 0; plan < std::min(experiment.plans.size(), kPanelsMax); ++plan) {
+    const std::string plot = goodput_plot(experiment, results, plan);
+    if (!plot.empty())
+      panels += fmt::format("<div><h3>{}</h3>{}</div>", escape_html(panel_title(experiment, plan)), plot);
+  }
+  if (panels.empty()) return {};
+  std::string html = paragraph(
+      "Goodput is the number of operations that succeed each second. Each line is the median over the runs "
+      "of a plan.",
+      "lead");
+  if (experiment.plans.size() > kPanelsMax)
+    html += paragraph(fmt::format("These are the first {} of {} plans.", kPanelsMax, experiment.plans.size()),
+                      "lead");
+  html += R"(<p class="legend">)";
+  for (const Judgement& judgement : results.environments) {
+    html += fmt::format(R"(<span><i class="key {}"></i> {}</span>)",
+                        judgement.environment == kSimulator ? "ok" : "real",
+                        escape_html(environment_words(judgement.environment)));
+  }
+  html += R"(<span><i class="key band"></i> a fault is active (in the first run)</span></p>)";
+  return {"Goodput over time", html + R"(<div class="panels">)" + panels + "</div>"};
+}
+
+/// An episode may have warned against the statement, so a check that fails is not bad news.
+std::string standing_tag(Standing standing, bool is_neutral) {
+  if (is_neutral) return tag_html("beyond", to_text(standing));
+  const Answer like = standing == Standing::kHolds   ? Answer::kSupported
+                      : standing == Standing::kFails ? Answer::kRefuted
+                                                     : Answer::kInconclusive;
+  return tag_html(look_of(like).style, to_text(standing));
+}
+
+/// A ratio alone does not say whether it is of microseconds or of seconds.
+std::string measured_html(const Rule& rule, const Trial& trial, const Judgement& judgement,
+                          const TrialResult& result) {
+  std::string html = escape_html(result_figure(rule, result));
+  if (!trial.baseline) return html;
+  const auto value = [&](std::size_t plan) {
+    return value_words(judgement.records.at({plan, result.example}).values.at(rule.measure.key()),
+                       rule.measure.kind->unit);
+  };
+  return html + fmt::format("<br><small>In the example run: {} against {}</small>", value(trial.plan),
+                            value(*trial.baseline));
+}
+
+/// The checks or the controls, with a row for each environment.
+std::string trials_table(const Experiment& experiment, const Results& results, bool controls) {
+  std::vector<std::vector<std::string>> rows;
+  for (std::size_t i = 0; i < experiment.trials.size(); ++i) {
+    const Trial& trial = experiment.trials[i];
+    const Rule& rule = experiment.rules[trial.rule];
+    for (const Judgement& judgement : results.environments) {
+      if (rule.control != controls || judgement.trials.empty()) continue;
+      const TrialResult& result = judgement.trials[i];
+      const RunRecord& example = judgement.records.at({trial.plan, result.example});
+      const std::string cell = controls ? "" : experiment.cells[trial.cell].label();
+      std::string run = run_link(example, result.example);
+      if (rule.unit() == Unit::kFlag && example.values.at(rule.measure.key()) == 1)
+        run += "<br><small>" + escape_html(example.headline) + "</small>";
+      rows.push_back({fmt::format("{}{}<br><small>Required: {}</small>",
+                                  cell.empty() ? "" : "<b>" + escape_html(cell) + "</b><br>",
+                                  escape_html(as_title(measure_words(rule))), escape_html(bound_words(rule))),
+                      escape_html(environment_words(judgement.environment)),
+                      measured_html(rule, trial, judgement, result),
+                      standing_tag(result.standing, !controls && has_stance(experiment)), run});
+    }
+  }
+  if (rows.empty()) return {};
+  return R"(<div class="trials">)" +
+         cards_table("", {controls ? "Control" : "Check", "Environment", "Measured", "Result", "Example run"},
+                     rows) +
+         "</div>";
+}
+
+SectionContent figures_section(const Experiment& experiment, const Results& results) {
+  const std::string html = trials_table(experiment, results, false);
+  if (html.empty()) return {};
+  const auto intervals =
+      std::count_if(experiment.trials.begin(), experiment.trials.end(),
+                    [&](const Trial& trial) { return experiment.rules[trial.rule].scope == Scope::kMedian; });
+  std::string lead =
+      "Each link opens the full report of one run, named by its random seed. If a single run decided the "
+      "check, "
+      "the link shows that run. Otherwise it shows the median run.";
+  if (intervals > 0) {
+    lead += fmt::format(
+        " Each environment's verdict rests on {} confidence interval{} for a median. The true median lies "
+        "above such an interval at most 2.5 % of the time, and below it at most as often.",
+        intervals, intervals == 1 ? "" : "s");
+  }
+  return {"Figures and example runs", paragraph(lead, "lead") + html};
+}
+
+SectionContent controls_section(const Experiment& experiment, const Results& results) {
+  const std::string html = trials_table(experiment, results, true);
+  if (html.empty()) return {};
+  return {"Controls", paragraph("A control tests the experiment itself. It must hold whatever the answer is, "
+                                "or the experiment is void and decides nothing.",
+                                "lead") +
+                          html};
+}
+
+SectionContent vacuous_section(const Experiment& experiment, const Results& results) {
+  constexpr std::size_t kListedMax = 20;
+  std::vector<std::vector<std::string>> rows;
+  std::size_t count = 0;
+  for (const Judgement& judgement : results.environments) {
+    count += judgement.vacuous.size();
+    for (std::size_t i = 0; i < std::min(judgement.vacuous.size(), kListedMax); ++i) {
+      const RunKey run = judgement.vacuous[i];
+      const RunRecord& record = judgement.records.at(run);
+      rows.push_back({escape_html(experiment.plans[run.plan].label),
+                      escape_html(environment_words(judgement.environment)), run_link(record, run.seed),
+                      escape_html(record.vacuous)});
+    }
+  }
+  if (rows.empty()) return {};
+  std::string lead = "These runs prove nothing, so they were repeated with spare seeds.";
+  if (count > rows.size()) lead += fmt::format(" result.json lists all {}.", count);
+  return {"Vacuous runs",
+          paragraph(lead, "lead") + cards_table("", {"Plan", "Environment", "Run", "Why"}, rows)};
+}
+
+SectionContent repeat_section(const Experiment& experiment, const Results& results,
+                              const std::string& command) {
+  std::string html = "<pre>" + escape_html(command) + "</pre>";
+  for (const Judgement& judgement : results.environments) {
+    const RunRecord& first = judgement.records.begin()->second;
+    html += paragraph(
+        fmt::format("{}: {} runs, begun on {} ({}).", as_title(environment_words(judgement.environment)),
+                    judgement.records.size(), first.started.substr(0, 10), first.machine),
+        "lead");
+  }
+  if (!results.other_versions.empty()) {
+    html +=
+        R"(<p class="notice">The store has other versions of this experiment, with other plans or bounds:)";
+    for (const std::string& hash : results.other_versions)
+      html += fmt::format(R"( <a href="../{0}/experiment.yaml">{0}</a>)", report::directory_name(hash));
+    html += "</p>";
+  }
+  return {"Repeat it", html + "<details><summary>The experiment file</summary><pre>" +
+                           escape_html(experiment.text) + "</pre></details>"};
+}
+
+}  // namespace
+
+std::string render_experiment_page(const Experiment& experiment, const Results& results,
+                                   const std::string& command, const MeasuredClaim* claim) {
+  report::Page page{experiment.name, question_of(experiment)};
+  page.summary = verdict_summary(experiment, results, claim);
+  page.extra_styles = {&report::assets::experiment_css};
+  page.sections = {
+      {"result", "Result", result_section(experiment, results)},
+      {"setup", "Setup", setup_section(experiment, results, claim)},
+      {"background", "Episode and theory", background_section(experiment, results)},
+      {"rival", "Rival", rival_section(claim)},
+      {"goodput", "Goodput", goodput_section(experiment, results)},
+      {"figures", "Figures", figures_section(experiment, results)},
+      {"controls", "Controls", controls_section(experiment, results)},
+      {"vacuous", "Vacuous runs", vacuous_section(experiment, results)},
+      {"repeat", "Repeat", repeat_section(experiment, results, command)},
+  };
+  return report::render_page(page);
+}
+
+}  // namespace ordeal::experiments

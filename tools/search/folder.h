@@ -1,0 +1,63 @@
+#pragma once
+// The folder of one search in the store: search/NAME/HASH (docs/guides/search.md). Each run adds one record
+// by a rename, so a search that is killed leaves whole files only.
+
+#include "os/fd.h"
+#include "tools/search/doubts.h"
+#include "tools/search/problems.h"
+
+#include <deque>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace ordeal::search {
+
+class Folder {
+ public:
+  /// Within a store.
+  [[nodiscard]] static std::filesystem::path place_of(const std::string& name, const std::string& identity);
+  /// `system` is the system's folder; none: the one that each record names. kInvalidArgument: another search
+  /// is using the folder.
+  [[nodiscard]] static Result<Folder> open(const std::filesystem::path& path,
+                                           std::optional<std::string> system);
+  /// Only to read it, so it changes nothing and takes no lock.
+  [[nodiscard]] Folder other(std::filesystem::path path) const {
+    return {std::move(path), system_, os::Fd()};
+  }
+
+  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
+  /// The store of its runs.
+  [[nodiscard]] std::filesystem::path kept() const { return path_ / "kept"; }
+  [[nodiscard]] std::filesystem::path plan_of(std::size_t problem, std::size_t route) const;
+
+  [[nodiscard]] Status write_record(const Record& record) const;
+  [[nodiscard]] Result<Record> read_record(std::uint64_t number) const;
+  /// In the order in which the runs ended. kInvalidArgument: one is damaged, and may have been a failure's.
+  [[nodiscard]] Result<std::vector<Record>> read_records() const;
+  /// The shrunk plans of this system's other versions, and those that version 1 of the search has left here.
+  [[nodiscard]] std::vector<Job> read_earlier_problems() const;
+  /// Writes a plan and a record for each route.
+  [[nodiscard]] Status write_problems(const std::vector<Problem>& problems) const;
+
+  /// Copies the run of a record of `from`, unless it is here. `record.run` is its name here.
+  void copy_run(const Folder& from, const std::string& run, const Record& record) const;
+  /// Removes the runs that passed, and the oldest others beyond the limit. The problems' examples and the
+  /// runs of the doubts go last.
+  void prune(const std::deque<Record>& records, const std::vector<Problem>& problems,
+             const std::vector<Doubt>& doubts, std::uint64_t bytes_max) const;
+  /// Removes the runs of a search that was killed. Requires: no run is going on.
+  void remove_unrecorded(const std::deque<Record>& records) const;
+
+ private:
+  Folder(std::filesystem::path path, std::optional<std::string> system, os::Fd lock)
+      : path_(std::move(path)), system_(std::move(system)), lock_(std::move(lock)) {}
+
+  [[nodiscard]] Result<Record> read_file(const std::filesystem::path& file) const;
+
+  std::filesystem::path path_;
+  std::optional<std::string> system_;
+  os::Fd lock_;
+};
+
+}  // namespace ordeal::search

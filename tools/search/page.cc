@@ -1,0 +1,264 @@
+#include "tools/search/page.h"
+
+#include "common/user_text.h"
+#include "controller/report/encode.h"
+#include "controller/report/page.h"
+#include "controller/svg/svg.h"
+#include "tools/search/summary.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+namespace ordeal::search {
+namespace {
+
+namespace fs = std::filesystem;
+using report::escape_html;
+using report::SectionContent;
+
+std::string run_links(const Folder& folder, const Record& record) {
+  std::vector<std::string> links;
+  for (const auto& [file, words] :
+       {std::pair("report.html", "report"), {"nodes", "logs"}, {"saved-data", "saved data"}}) {
+    if (std::error_code ignored;
+        !record.run.empty() && fs::exists(folder.path() / record.run / file, ignored))
+      links.push_back(fmt::format(R"(<a href="./{}/{}">{}</a>)", escape_html(record.run), file, words));
+  }
+  return links.empty() ? "" : fmt::format("{}", fmt::join(links, ", "));
+}
+
+std::string route_html(const Planner& planner, const Folder& folder, const Route& route,
+                       const std::string& command) {
+  const Failure& example = route.shrunk.example;
+  std::string html = fmt::format(
+      R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it {} in the workload {}, as: {}.{}</p><pre>{}</pre>)",
+      escape_html(route.sentence()), escape_html(example.symptom->says), route.repeat_text(),
+      plural(route.failures, "time"), escape_html(route.cause.workload),
+      escape_html(fmt::format("{}", fmt::join(route.symptoms, "; "))),
+      route.known ? " system.yaml lists it as known." : "", escape_html(command));
+  std::string lines;
+  for (const auto& [node, text] : route.telling_lines(planner.experience()))
+    lines += fmt::format("{}: {}\n", example.record->name_of(node), text);
+  if (!lines.empty())
+    html += fmt::format("<p>Log lines that no passing run has:</p><pre>{}</pre>", escape_html(lines));
+  const std::vector<Played> earlier = example.earlier();
+  for (const Injected& fault :
+       route.cause.aim && !earlier.empty() ? earlier.back().faults : std::vector<Injected>()) {
+    if (fault.before.empty()) continue;
+    html += fmt::format("<p>The node's last file calls:</p><pre>{}\n{} (held)</pre>",
+                        escape_html(fmt::format("{}", fmt::join(fault.before, "\n"))),
+                        escape_html(example.record->trial_of(earlier.back())
+                                        .events[fault.event]
+                                        .trigger.value_or(FaultTrigger())
+                                        .point.name()));
+  }
+  const std::string links = run_links(folder, *example.record);
+  html += fmt::format(R"(<p>{}</p><p class="caption">To accept it, add to <code>search.known</code>:)",
+                      links.empty() ? "Its run was not kept." : "One such run: " + links + ".");
+  for (Cause cause = route.cause; const std::string& symptom : route.symptoms) {
+    cause.symptom = symptom;
+    html += fmt::format("<br><code>- {}</code>", escape_html(quoted_yaml(cause.name())));
+  }
+  return html + "</p>";
+}
+
+std::string problem_html(const Planner& planner, const Folder& folder, std::size_t number,
+                         const std::string& flags) {
+  const std::vector<Route>& routes = planner.problems()[number].routes;
+  std::string html;
+  for (std::size_t i = 0; i < routes.size(); ++i) {
+    if (i == 1)
+      html += "<h3>Other faults with the same result</h3><p>They may show the same bug, or another.</p>";
+    html += route_html(planner, folder, routes[i], replay_command(folder, number, i, flags));
+  }
+  return html;
+}
+
+SectionContent problems_section(const Planner& planner) {
+  std::vector<std::vector<std::string>> rows;
+  for (const Problem& problem : planner.problems()) {
+    const Route& route = problem.main();
+    rows.push_back(
+        {fmt::format(R"(<a href="#problem-{0}">Problem {0}</a>)", rows.size() + 1),
+         escape_html(route.sentence()),
+         fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
+                     route.known ? "unknown" : "invalid", route.known ? "known" : "new", route.repeat_text()),
+         std::to_string(problem.routes.size())});
+  }
+  if (rows.empty()) return {};
+  return {plural(rows.size(), "problem"),
+          report::cards_table("", {"Problem", "What happens", "Status", "Plans"}, rows, "problem")};
+}
+
+/// As the verdict of a report, with the first problem that is not known as its headline.
+std::string search_verdict_html(const Planner& planner) {
+  const Summary summary = summarise(planner);
+  const std::vector<Problem>& problems = planner.problems();
+  const auto first = std::ranges::find_if(problems, [](const Problem& each) { return !each.main().known; });
+  const std::string conclusion = summary.conclusion();
+  if (first != problems.end())
+    return report::verdict_banner("invalid", "✗", plural(summary.problems - summary.known, "problem"),
+                                  fmt::format(R"(<p class="says">{}</p><p class="why">{}</p>)",
+                                              escape_html(first->main().sentence()), conclusion));
+  const std::string says = fmt::format(R"(<p class="says">{}</p>)", conclusion);
+  if (!summary.shortfall().empty()) return report::verdict_banner("vacuous", "∅", "Too little tested", says);
+  return report::verdict_banner("valid", "✓", problems.empty() ? "No problem" : "Nothing new", says);
+}
+
+std::string unsearched_html(const Heading& heading, const Planner& planner, const Folder& folder) {
+  std::string items;
+  for (const Doubt& doubt : planner.doubts())
+    items +=
+        fmt::format("<li>Unclear: {} {}</li>", escape_html(doubt.text()), run_links(folder, *doubt.record));
+  for (const std::vector<std::string>& notes : {heading.notes, unseen_writes(planner.catalogue())}) {
+    for (const std::string& note : notes) items += fmt::format("<li>{}</li>", escape_html(note));
+  }
+  return items.empty() ? "" : R"(<ul class="reasons">)" + items + "</ul>";
+}
+
+std::string stops_html(const Planner& planner) {
+  std::map<std::pair<std::string, std::string>, std::pair<std::uint64_t, const Symptom*>> stops;
+  for (const Record& record : planner.records()) {
+    for (const Symptom& symptom : record.symptoms) {
+      if (symptom.kind != Symptom::Kind::kStop) continue;
+      auto& [count, latest] = stops[{symptom.name, Failure{&record, &symptom}.crash_words()}];
+      ++count;
+      latest = &symptom;
+    }
+  }
+  std::string html;
+  for (const auto& [key, each] : stops)
+    html += fmt::format("<li>{} under the shape {}: <code>{}</code></li>", plural(each.first, "exit"),
+                        escape_html(key.first),
+                        escape_html(each.second->words.empty() ? key.second : each.second->words));
+  return html.empty() ? ""
+                      : "<p>A node may exit when a file call fails, so these are not problems.</p><ul>" +
+                            html + "</ul>";
+}
+
+std::string points_html(const Planner& planner) {
+  struct Row {
+    std::uint64_t calls = 0;
+    std::map<Action, Catalogue::Tries> tries;
+  };
+  std::map<std::string, Row> rows;
+  std::set<Action> used;
+  for (const auto& [point, entry] : planner.catalogue().entries()) {
+    if (!planner.is_in_shard(point)) continue;
+    Row& row = rows[point.name()];
+    row.calls += entry.calls;
+    for (const auto& [kind, tries] : entry.tries) {
+      Catalogue::Tries& sum = row.tries[*used.insert(kind.first).first];
+      sum.passed += tries.passed;
+      sum.failed += tries.failed;
+      sum.unclear += tries.unclear;
+    }
+  }
+  std::string html = R"(<div class="scroll tall"><table><thead><tr><th>Point</th><th>Times seen</th>)";
+  for (const Action action : used)
+    html += fmt::format("<th>{}</th>", actions()[static_cast<std::size_t>(action)].title);
+  html += "</tr></thead><tbody>";
+  for (auto& [name, row] : rows) {
+    html += fmt::format("<tr><td>{}</td><td>{}</td>", escape_html(name), row.calls);
+    for (const Action action : used) {
+      const Catalogue::Tries& tries = row.tries[action];
+      html += tries.failed > 0   ? fmt::format(R"(<td class="bad">failed {} of {}</td>)", tries.failed,
+                                               tries.failed + tries.passed)
+              : tries.passed > 0 ? fmt::format("<td>passed {}</td>", tries.passed)
+                                 : fmt::format("<td>{}</td>", tries.unclear > 0 ? "no result" : "");
+    }
+    html += "</tr>";
+  }
+  return html + R"(</tbody></table></div><p class="caption">A cell is empty if that fault was not tried. )"
+                "Without a result, the fault had no effect, or the run proved nothing about it.</p>";
+}
+
+std::string methods_html(const Planner& planner) {
+  std::string html = "<table><thead><tr><th>Method</th><th>Trials</th><th>Time</th></tr></thead><tbody>";
+  for (int method = 0; method <= static_cast<int>(Method::kReplay); ++method) {
+    if (const auto& effort = planner.experience().effort(static_cast<Method>(method)); effort.trials > 0)
+      html += fmt::format("<tr><td>{}</td><td>{}</td><td>{}</td></tr>", to_text(static_cast<Method>(method)),
+                          effort.trials, time_words(effort.time));
+  }
+  const Summary summary = summarise(planner);
+  return html + fmt::format(
+                    "<tr><td>shrinking and confirming</td><td></td><td>{}</td></tr>"
+                    "<tr><td>starts, final reads and outages</td><td></td><td>{}</td></tr></tbody></table>",
+                    time_words(summary.of_shrinking),
+                    time_words(summary.of_runs - summary.of_shrinking - summary.of_trials));
+}
+
+std::string curve_html(const Planner& planner) {
+  const Duration total = summarise(planner).of_runs + milliseconds(1);
+  std::map<std::string, Duration> found;
+  for (const auto& [point, entry] : planner.catalogue().entries()) {
+    Duration& first = found.try_emplace(point.name(), entry.found_after).first->second;
+    first = std::min(first, entry.found_after);
+  }
+  std::vector<Duration> times;
+  times.reserve(found.size());
+  for (const auto& [name, first] : found) times.push_back(first);
+  std::ranges::sort(times);
+  std::string path = "M40 110";
+  for (std::size_t i = 0; i < times.size(); ++i) {
+    path += fmt::format("H{:.1f}V{:.1f}", 40 + 550 * times[i].seconds() / total.seconds(),
+                        110 - 100 * static_cast<double>(i + 1) / static_cast<double>(times.size()));
+  }
+  const svg::Look label{.fill = "currentColor", .more = R"(font-size="10" text-anchor="end")"};
+  const std::string chart =
+      svg::path(path + "H590", {.fill = "none", .stroke = "currentColor"}) +
+      svg::path("M40 5V110H595", {.fill = "none", .stroke = "gray"}) + svg::text(35, 122, "0", label) +
+      svg::text(35, 14, std::to_string(times.size()), label) + svg::text(35, 60, "points", label) +
+      svg::text(590, 122, time_words(total) + " of runs", label);
+  return svg::picture(600, 126, "Points over time", chart, {}, /*scales=*/true) +
+         R"(<p class="caption">The known points. If the line still rises at its end, search longer.</p>)";
+}
+
+std::string unproven_html(const Planner& planner, const Folder& folder) {
+  std::map<std::string, std::pair<std::uint64_t, const Record*>> reasons;
+  for (const Record& record : planner.records()) {
+    if (record.says.empty() || record.failed()) continue;
+    auto& [count, latest] = reasons[file_pattern(record.says)];
+    ++count;
+    latest = &record;
+  }
+  std::string html;
+  for (const auto& [pattern, each] : reasons)
+    html += fmt::format("<li>{}: {} {}</li>", plural(each.first, "run"), escape_html(each.second->says),
+                        run_links(folder, *each.second));
+  return html.empty() ? "" : "<ul>" + html + "</ul>";
+}
+
+}  // namespace
+
+std::string replay_command(const Folder& folder, std::size_t problem, std::size_t route,
+                           const std::string& flags) {
+  return fmt::format("ordeal run --plan {}{}", report::shell_word(folder.plan_of(problem, route).string()),
+                     flags);
+}
+
+std::string render_search_page(const Heading& heading, const Planner& planner, const Folder& folder) {
+  report::Page page{"Search of " + heading.system, "Search of " + heading.system};
+  page.summary = search_verdict_html(planner);
+  page.sections.push_back({"problems", "Problems", problems_section(planner)});
+  for (std::size_t i = 0; i < planner.problems().size(); ++i) {
+    const std::string name = fmt::format("Problem {}", i + 1);
+    page.sections.push_back(
+        {fmt::format("problem-{}", i + 1), name, {name, problem_html(planner, folder, i, heading.flags)}});
+  }
+  if (const std::string html = unsearched_html(heading, planner, folder); !html.empty())
+    page.sections.push_back({"unchecked", "Not checked", {"Not checked", html}});
+  if (const std::string html = stops_html(planner); !html.empty())
+    page.sections.push_back({"stops", "Stops on purpose", {"Stops on purpose", html}});
+  if (!planner.catalogue().entries().empty())
+    page.sections.push_back({"points", "Points", {"Points", points_html(planner) + curve_html(planner)}});
+  page.sections.push_back({"methods", "Methods", {"Methods", methods_html(planner)}});
+  if (const std::string html = unproven_html(planner, folder); !html.empty())
+    page.sections.push_back({"unproven", "Without a verdict", {"Runs and faults that proved nothing", html}});
+  return report::render_page(page);
+}
+
+}  // namespace ordeal::search

@@ -1,0 +1,26 @@
+#pragma once
+// The page of a search.
+
+#include "tools/search/folder.h"
+#include "tools/search/planner.h"
+
+#include <string>
+#include <vector>
+
+namespace ordeal::search {
+
+/// What the page says of a search besides its records.
+struct Heading {
+  std::string system;
+  std::vector<std::string> notes;  ///< what cannot be done there
+  std::string flags;               ///< that choose its environment, each after a space
+};
+
+/// The command that runs the plan of a problem's route.
+[[nodiscard]] std::string replay_command(const Folder& folder, std::size_t problem, std::size_t route,
+                                         const std::string& flags);
+
+[[nodiscard]] std::string render_search_page(const Heading& heading, const Planner& planner,
+                                             const Folder& folder);
+
+}  // namespace ordeal::search
