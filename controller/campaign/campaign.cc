@@ -3,7 +3,7 @@
 #include "controller/campaign/child_run.h"
 #include "controller/campaign/guest/guest_run.h"
 #include "controller/campaign/sim_run.h"
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/env/pipes/pipes.h"
 #include "controller/plan/system_kind.h"
 #include "controller/sim/settings.h"

@@ -7,7 +7,7 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/headline/subject.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/program_checker.h"
 #include "controller/systems/external/program_model.h"

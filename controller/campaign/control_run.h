@@ -1,6 +1,6 @@
 #pragma once
-// Plays the control of a run (controller/verdict/control.h). It is a whole run in a child process, so that it
-// gets a fresh copy in every environment. Its folder is `control` in that of the run.
+// Plays the control of a run (controller/verdict/commands/control.h). It is a whole run in a child process,
+// so that it gets a fresh copy in every environment. Its folder is `control` in that of the run.
 
 #include "controller/campaign/campaign.h"
 

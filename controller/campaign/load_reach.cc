@@ -1,10 +1,10 @@
 #include "controller/campaign/load_reach.h"
 
-#include "controller/env/other_entries.h"
-#include "controller/env/outside_hosts.h"
+#include "controller/env/application/other_entries.h"
+#include "controller/env/application/outside_hosts.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/stand_ins.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/run/parts.h"
 
 #include <fmt/format.h>

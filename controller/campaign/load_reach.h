@@ -3,7 +3,7 @@
 // more, and which outside hosts the copy lacked.
 
 #include "controller/campaign/campaign.h"
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/run/run_loop.h"
 #include "controller/store/run_info.h"
 

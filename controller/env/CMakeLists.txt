@@ -1,13 +1,13 @@
 ordeal_library(env_core
-  HEADERS addresses.h application.h bad_access.h beside.h cluster.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h replica_end.h
-          other_entries.h outside_hosts.h start_watch.h
+  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h replica_end.h
+          application/other_entries.h application/outside_hosts.h application/start_watch.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/run_queue.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
           driver/file_call_watch.h driver/listener_effects.h wire/file_call_wire.h local/local.h private_folders.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/own_address.h wire/reach.h wire/transport.h
-  SOURCES addresses.cc application.cc bad_access.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
-          other_entries.cc outside_hosts.cc start_watch.cc
+  SOURCES addresses.cc application/application.cc bad_access.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
+          application/other_entries.cc application/outside_hosts.cc application/start_watch.cc
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
           driver/counter_reader.cc driver/driver.cc driver/http_contact.cc driver/run_queue.cc
           faults/agent_injector.cc faults/agents.cc faults/agents_cluster.cc faults/agents_probe.cc faults/agents_return.cc
@@ -20,11 +20,11 @@ ordeal_library(env_core
 ordeal_library(env_docker
   HEADERS docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
           docker/context.h docker/engine_kind.h docker/engine.h docker/image.h docker/leftovers.h docker/machine_files.h docker/targets.h
-          docker/compose_copy.h docker/copied_files.h docker/health_check.h docker/own_container.h docker/service.h docker/service_files.h docker/service_image.h
+          docker/copy/compose_copy.h docker/copy/copied_files.h docker/copy/health_check.h docker/own_container.h docker/copy/service.h docker/copy/service_files.h docker/copy/service_image.h
   SOURCES docker/agent_container.cc docker/attached.cc docker/cluster.cc docker/container_runtime.cc docker/containers.cc
           docker/context.cc docker/engine_kind.cc docker/engine.cc docker/image.cc docker/leftovers.cc docker/machine_files.cc
           docker/targets.cc
-          docker/compose_copy.cc docker/copied_files.cc docker/health_check.cc docker/own_container.cc docker/service.cc docker/service_files.cc docker/service_image.cc
+          docker/copy/compose_copy.cc docker/copy/copied_files.cc docker/copy/health_check.cc docker/own_container.cc docker/copy/service.cc docker/copy/service_files.cc docker/copy/service_image.cc
   DEPS ordeal::env_core
   PRIVATE_DEPS ordeal::os_json CURL::libcurl Boost::json)
 

@@ -127,7 +127,7 @@ struct SystemPlan {
   friend bool operator==(const SystemPlan&, const SystemPlan&) = default;
 };
 
-/// What a control repeats of the run that it follows (controller/verdict/control.h).
+/// What a control repeats of the run that it follows (controller/verdict/commands/control.h).
 struct ControlPlan {
   Duration length;                   ///< of the load, at least
   std::uint64_t operations = 0;      ///< at least

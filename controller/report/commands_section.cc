@@ -2,7 +2,7 @@
 
 #include "checkers/simple/stall_times.h"
 #include "controller/report/sections.h"
-#include "controller/run/footprints.h"
+#include "controller/run/commands/footprints.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "controller/report/known_text.h"
 
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "workloads/options.h"
 

@@ -4,8 +4,8 @@
 #include "checkers/detail_members.h"
 #include "controller/report/round_table.h"
 #include "controller/report/sections.h"
-#include "controller/run/command_terms.h"
-#include "controller/run/race_play.h"
+#include "controller/run/commands/command_terms.h"
+#include "controller/run/races/race_play.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
 

@@ -2,7 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/report/encode.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
 

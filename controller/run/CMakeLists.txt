@@ -1,18 +1,18 @@
 ordeal_library(run
-  HEADERS acknowledged_writes.h agreement.h arrivals.h client_faults.h client_pool.h cluster_watch.h counts.h crowded_nodes.h
-          damage_reads.h health_watch.h entry_nodes.h examiner.h examiner_clients.h examiner_part.h fault_runner.h final_answers.h holder_faults.h holder_link.h
-          parts.h read_back.h readiness.h recorder.h recovery.h replica_log.h roll_call.h same_error.h
-          round_reads.h round_span.h rounds.h run_loop.h samples.h run_state.h standing_faults.h tally.h vacuous_reason.h vanished_elements.h visits.h
-          backlog.h baseline.h disk_restarts.h quiescence.h random_rounds.h served_share.h
-          command_terms.h command_watch.h differences.h error_replies.h footprints.h invariant_watch.h unread_data.h
-          race_evidence.h race_play.h race_player.h race_rounds.h race_schedule.h
-  SOURCES acknowledged_writes.cc agreement.cc arrivals.cc client_faults.cc client_pool.cc cluster_watch.cc counts.cc health_watch.cc
-          crowded_nodes.cc entry_nodes.cc examiner.cc examiner_clients.cc damage_reads.cc fault_runner.cc final_answers.cc holder_faults.cc
-          holder_link.cc parts.cc read_back.cc readiness.cc recovery.cc recovery_requests.cc replica_log.cc roll_call.cc same_error.cc
-          fault_triggers.cc round_reads.cc rounds.cc run_excuses.cc run_loop.cc run_operations.cc run_phase.cc
-          standing_faults.cc tally.cc vanished_elements.cc visits.cc
-          backlog.cc baseline.cc disk_restarts.cc examiner_part.cc fault_places.cc fault_restarts.cc quiescence.cc random_rounds.cc served_share.cc
-          command_watch.cc differences.cc unread_data.cc error_replies.cc footprints.cc invariant_watch.cc mark_counts.cc test_runs.cc
-          race_evidence.cc race_play.cc race_player.cc race_rounds.cc race_schedule.cc
+  HEADERS examiner/acknowledged_writes.h agreement.h arrivals.h client_faults.h client_pool.h cluster_watch.h counts.h examiner/crowded_nodes.h
+          examiner/damage_reads.h examiner/health_watch.h examiner/entry_nodes.h examiner/examiner.h examiner/examiner_clients.h examiner/examiner_part.h fault_runner.h final_answers.h holder_faults.h holder_link.h
+          parts.h examiner/read_back.h readiness.h recorder.h examiner/recovery.h replica_log.h examiner/roll_call.h commands/same_error.h
+          examiner/round_reads.h round_span.h rounds.h run_loop.h samples.h run_state.h standing_faults.h tally.h vacuous_reason.h examiner/vanished_elements.h examiner/visits.h
+          examiner/backlog.h examiner/baseline.h examiner/disk_restarts.h examiner/quiescence.h random_rounds.h examiner/served_share.h
+          commands/command_terms.h commands/command_watch.h commands/differences.h commands/error_replies.h commands/footprints.h commands/invariant_watch.h commands/unread_data.h
+          races/race_evidence.h races/race_play.h races/race_player.h races/race_rounds.h races/race_schedule.h
+  SOURCES examiner/acknowledged_writes.cc agreement.cc arrivals.cc client_faults.cc client_pool.cc cluster_watch.cc counts.cc examiner/health_watch.cc
+          examiner/crowded_nodes.cc examiner/entry_nodes.cc examiner/examiner.cc examiner/examiner_clients.cc examiner/damage_reads.cc fault_runner.cc final_answers.cc holder_faults.cc
+          holder_link.cc parts.cc examiner/read_back.cc readiness.cc examiner/recovery.cc examiner/recovery_requests.cc replica_log.cc examiner/roll_call.cc commands/same_error.cc
+          fault_triggers.cc examiner/round_reads.cc rounds.cc run_excuses.cc run_loop.cc run_operations.cc run_phase.cc
+          standing_faults.cc tally.cc examiner/vanished_elements.cc examiner/visits.cc
+          examiner/backlog.cc examiner/baseline.cc examiner/disk_restarts.cc examiner/examiner_part.cc fault_places.cc fault_restarts.cc examiner/quiescence.cc random_rounds.cc examiner/served_share.cc
+          commands/command_watch.cc commands/differences.cc commands/unread_data.cc commands/error_replies.cc commands/footprints.cc commands/invariant_watch.cc commands/mark_counts.cc commands/test_runs.cc
+          races/race_evidence.cc races/race_play.cc races/race_player.cc races/race_rounds.cc races/race_schedule.cc
   DEPS ordeal::plan ordeal::simple_checkers ordeal::clients
   PRIVATE_DEPS ordeal::checker_driver ordeal::formats)

@@ -1,6 +1,6 @@
 // The part of FaultRunner that restarts nodes for the examiner.
 
-#include "controller/run/entry_nodes.h"
+#include "controller/run/examiner/entry_nodes.h"
 #include "controller/run/fault_runner.h"
 
 #include <array>

@@ -9,7 +9,7 @@
 // played once more. If only the restart brings it back, the machine was not to blame.
 
 #include "checkers/simple/stall_times.h"
-#include "controller/run/examiner.h"
+#include "controller/run/examiner/examiner.h"
 #include "controller/run/fault_runner.h"
 
 namespace ordeal {

@@ -5,7 +5,7 @@
 //
 //   lead-in -> faults -> recovery -> gap -> faults -> ... -> over
 
-#include "controller/run/examiner.h"
+#include "controller/run/examiner/examiner.h"
 #include "controller/run/fault_runner.h"
 #include "controller/run/round_span.h"
 

@@ -7,7 +7,7 @@
 #include "controller/plan/round_choice.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
 

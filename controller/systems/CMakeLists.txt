@@ -9,7 +9,7 @@ ordeal_library(systems
           external/commands.h external/known_answers.h external/program_contact.h external/system_folder.h external/system_plan.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/node_stops.h external/node_task.h external/system_programs.h
-          external/command_setup.h commands/command_settings.h commands/component_command.h commands/preparation.h external/system_components.h maelstrom/maelstrom_system.h
+          commands/command_setup.h commands/command_settings.h commands/component_command.h commands/preparation.h application/system_components.h maelstrom/maelstrom_system.h
   SOURCES catalog.cc credentials.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
           external/description.cc external/fault_keys.cc external/guest_keys.cc external/known_keys.cc external/node_keys.cc external/search_keys.cc
@@ -19,7 +19,7 @@ ordeal_library(systems
           external/batch_program.cc external/command_faults.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
           external/interactive_workload.cc external/line_program.cc external/log_checker.cc external/program_model.cc external/node_task.cc external/role_keys.cc external/system_programs.cc
           commands/component_command.cc commands/preparation.cc
-          external/command_keys.cc external/command_setup.cc external/application_keys.cc external/system_components.cc maelstrom/maelstrom_system.cc
+          commands/command_keys.cc commands/command_setup.cc application/application_keys.cc application/system_components.cc maelstrom/maelstrom_system.cc
           application/compose_file.cc application/kubernetes_objects.cc application/kubernetes_rules.cc
           application/compose_keys.cc application/read_application.cc
           application/compose_outline.cc application/entries.cc application/kubernetes_changes.cc application/kubernetes_outline.cc

@@ -1,7 +1,7 @@
 ordeal_library(verdict
-  HEADERS assertions.h change_causes.h command_doubts.h control.h decide.h differences.h race_words.h refusals.h rounds.h rules.h steady_users.h
-  SOURCES assertions.cc command_doubts.cc commands.cc decide.cc drain.cc expectations.cc health.cc hidden_outages.cc idle_faults.cc live_finding.cc lost_writes.cc
+  HEADERS assertions.h release/change_causes.h commands/command_doubts.h commands/control.h decide.h commands/differences.h races/race_words.h commands/refusals.h rounds.h rules.h release/steady_users.h
+  SOURCES assertions.cc commands/command_doubts.cc commands/commands.cc decide.cc release/drain.cc expectations.cc health.cc hidden_outages.cc idle_faults.cc live_finding.cc lost_writes.cc
           missing_evidence.cc outages.cc own_limits.cc replicas.cc stored_verdict.cc unchecked.cc anomaly_times.cc outage_excuses.cc rounds.cc shares.cc
-          change_causes.cc planned_changes.cc platform_ends.cc round_names.cc short_writes.cc
-          command_recovery.cc control.cc control_plan.cc differences.cc invariant.cc known.cc race_words.cc races.cc refusals.cc steady_users.cc
+          release/change_causes.cc release/planned_changes.cc release/platform_ends.cc round_names.cc short_writes.cc
+          commands/command_recovery.cc commands/control.cc commands/control_plan.cc commands/differences.cc commands/invariant.cc known.cc races/race_words.cc races/races.cc commands/refusals.cc release/steady_users.cc
   DEPS ordeal::run ordeal::store ordeal::timeline)

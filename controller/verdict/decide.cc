@@ -4,7 +4,7 @@
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
 #include "controller/verdict/assertions.h"
-#include "controller/verdict/control.h"
+#include "controller/verdict/commands/control.h"
 #include "controller/verdict/rounds.h"
 
 #include <algorithm>

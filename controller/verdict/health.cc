@@ -3,7 +3,7 @@
 
 #include "checkers/detail_members.h"
 #include "common/user_text.h"
-#include "controller/run/health_watch.h"
+#include "controller/run/examiner/health_watch.h"
 #include "controller/verdict/rules.h"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // rest needs the same evidence as any valid run, so a known symptom must not hide another one.
 
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/run/random_rounds.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/verdict/rounds.h"

@@ -3,7 +3,7 @@
 
 #include "checkers/final_reads.h"
 #include "checkers/simple/judging.h"
-#include "controller/run/acknowledged_writes.h"
+#include "controller/run/examiner/acknowledged_writes.h"
 #include "controller/verdict/rules.h"
 
 #include <fmt/format.h>

@@ -7,9 +7,9 @@
 #include "checkers/simple/round_terms.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/timeline/events.h"
-#include "controller/verdict/control.h"
+#include "controller/verdict/commands/control.h"
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>

@@ -10,14 +10,14 @@
 #include "common/byte_text.h"
 #include "controller/plan/round_choice.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/backlog.h"
-#include "controller/run/command_terms.h"
-#include "controller/run/health_watch.h"
-#include "controller/run/served_share.h"
+#include "controller/run/commands/command_terms.h"
+#include "controller/run/examiner/backlog.h"
+#include "controller/run/examiner/health_watch.h"
+#include "controller/run/examiner/served_share.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/events.h"
-#include "controller/verdict/change_causes.h"
-#include "controller/verdict/steady_users.h"
+#include "controller/verdict/release/change_causes.h"
+#include "controller/verdict/release/steady_users.h"
 
 #include <fmt/format.h>
 

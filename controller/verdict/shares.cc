@@ -5,7 +5,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
-#include "controller/run/served_share.h"
+#include "controller/run/examiner/served_share.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/rounds.h"
 

@@ -3,7 +3,7 @@
 
 #include "checkers/detail_members.h"
 #include "checkers/simple/stall_times.h"
-#include "controller/run/health_watch.h"
+#include "controller/run/examiner/health_watch.h"
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>

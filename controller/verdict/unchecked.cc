@@ -5,7 +5,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/round_choice.h"
 #include "controller/plan/system_kind.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/run/parts.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/events.h"

@@ -10,7 +10,7 @@
 #include "controller/report/node_names.h"
 #include "controller/report/round_table.h"
 #include "controller/results/verdict_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
 #include "tools/cli/terminal.h"

@@ -4,7 +4,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/report/known_text.h"
 #include "controller/report/round_table.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "tools/cli/rounds_text.h"
 #include "tools/cli/terminal.h"
 

@@ -3,7 +3,7 @@
 #include "common/user_text.h"
 #include "controller/report/known_text.h"
 #include "controller/report/round_table.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/timeline/wording.h"
 #include "tools/cli/terminal.h"
 #include "tools/cli/text_table.h"

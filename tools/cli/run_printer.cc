@@ -10,7 +10,7 @@
 #include "controller/report/node_names.h"
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/store/store.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/wording.h"

@@ -5,7 +5,7 @@
 #include "controller/campaign/stored_run.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/headline/situation.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/store/store.h"
 
 #include <fmt/format.h>

@@ -5,7 +5,7 @@
 #include "common/op_errors.h"
 #include "controller/report/headline/headline.h"
 #include "controller/report/node_names.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

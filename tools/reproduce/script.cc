@@ -5,7 +5,7 @@
 #include "common/quantity.h"
 #include "common/text_parts.h"
 #include "controller/report/encode.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/external/commands.h"
 #include "controller/systems/external/node_task.h"
 #include "os/process.h"

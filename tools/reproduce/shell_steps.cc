@@ -8,7 +8,7 @@
 #include "controller/report/headline/deciding_write.h"
 #include "controller/report/headline/subject.h"
 #include "controller/report/node_names.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/timeline/wording.h"
 #include "tools/reproduce/redactor.h"

@@ -5,7 +5,7 @@
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/encode.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "nemesis/faults/traits.h"
 #include "tools/search/fault_roles.h"
 

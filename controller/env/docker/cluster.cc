@@ -4,7 +4,7 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
-#include "controller/env/docker/compose_copy.h"
+#include "controller/env/docker/copy/compose_copy.h"
 #include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/docker/machine_files.h"

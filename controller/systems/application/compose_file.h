@@ -1,7 +1,7 @@
 #pragma once
 // An application from its compose files, as `docker compose config` resolves them.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/systems/external/description.h"
 
 namespace ordeal::env {

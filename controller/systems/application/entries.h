@@ -3,7 +3,7 @@
 // component from its own kind of file. The rules here then look only at the outlines: what is open to the
 // outside, what speaks HTTP, and what calls what.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 
 #include <cstdint>
 #include <set>

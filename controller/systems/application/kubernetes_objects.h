@@ -3,7 +3,7 @@
 // kubernetes_rules.cc decides which of them a private copy gets.
 
 #include "common/yaml/document.h"
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/systems/external/description.h"
 
 #include <boost/json/value.hpp>

@@ -2,7 +2,7 @@
 // Reads an application from the user's own files. The user's own tools parse them: `docker compose config`,
 // `helm template` and `kubectl kustomize`. What a private copy cannot be isolated from is refused.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/systems/external/batch_program.h"
 #include "controller/systems/external/description.h"
 

@@ -4,7 +4,7 @@
 #include "common/quantity.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/command_assertions.h"
 #include "os/clocks.h"
 #include "os/files.h"

@@ -1,7 +1,7 @@
 #include "controller/systems/commands/component_command.h"
 
 #include "common/user_text.h"
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "os/files.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "controller/systems/commands/found_marks.h"
 
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/row_values.h"
 
 #include <fmt/format.h>

@@ -5,7 +5,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/reader.h"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // Runs `prepare` while the copy of an application starts. A component's container stays up when its program
 // exits, so a migration can run there although the component cannot start without it.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/systems/commands/command_settings.h"
 
 namespace ordeal::commands {

@@ -1,7 +1,7 @@
 #include "controller/systems/commands/race_commands.h"
 
 #include "checkers/detail_members.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // a time, so that the application's commands run in between. Keys that differ only in their ids are one
 // table.
 
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/reader.h"
 #include "controller/systems/commands/row_values.h"
 

@@ -4,7 +4,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/found_marks.h"
 #include "controller/systems/commands/row_values.h"
 

@@ -2,7 +2,7 @@
 // What a play has changed, from a dump of the stores before it and one after it. Values are made comparable
 // between plays as in row_values.h. A number that changes is known by its step. Pure.
 
-#include "controller/run/race_play.h"
+#include "controller/run/races/race_play.h"
 #include "controller/systems/commands/command_settings.h"
 #include "controller/systems/commands/tables.h"
 

@@ -1,6 +1,6 @@
 // Reads a file of SQLite from a copy, because a reader would lock it against the application.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/systems/commands/sql_reader.h"
 #include "os/files.h"
 

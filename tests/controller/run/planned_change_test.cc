@@ -1,6 +1,6 @@
 // The rules for planned changes and for what a platform does, against a fake cluster in virtual time.
 
-#include "controller/verdict/change_causes.h"
+#include "controller/verdict/release/change_causes.h"
 #include "controller/verdict/rounds.h"
 #include "tests/controller/run/fake_cluster.h"
 

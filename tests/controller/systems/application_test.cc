@@ -3,7 +3,7 @@
 #include "controller/plan/components.h"
 #include "controller/systems/application/compose_file.h"
 #include "controller/systems/application/kubernetes_objects.h"
-#include "controller/systems/external/system_components.h"
+#include "controller/systems/application/system_components.h"
 #include "controller/systems/external/system_plan.h"
 #include "tests/support/program.h"
 

@@ -1,6 +1,6 @@
 // From the rows before and after a play to the differences that count.
 
-#include "controller/run/race_evidence.h"
+#include "controller/run/races/race_evidence.h"
 
 #include "controller/systems/commands/row_changes.h"
 

@@ -2,8 +2,8 @@
 // run is longer than a store's, and may have a control.
 
 #include "controller/campaign/finish.h"
-#include "controller/run/command_terms.h"
-#include "controller/verdict/refusals.h"
+#include "controller/run/commands/command_terms.h"
+#include "controller/verdict/commands/refusals.h"
 #include "tests/controller/verdict/model_shop.h"
 #include "tests/controller/verdict/virtual_run.h"
 

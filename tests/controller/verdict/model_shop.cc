@@ -2,7 +2,7 @@
 
 #include "checkers/detail_members.h"
 #include "controller/plan/round_rules.h"
-#include "controller/run/footprints.h"
+#include "controller/run/commands/footprints.h"
 
 #include <fmt/format.h>
 

@@ -4,11 +4,11 @@
 #include "checkers/formats/json_text.h"
 #include "common/op_errors.h"
 #include "controller/campaign/finish.h"
-#include "controller/run/acknowledged_writes.h"
-#include "controller/run/command_terms.h"
+#include "controller/run/commands/command_terms.h"
+#include "controller/run/examiner/acknowledged_writes.h"
 #include "controller/run/parts.h"
-#include "controller/systems/external/command_setup.h"
-#include "controller/verdict/control.h"
+#include "controller/systems/commands/command_setup.h"
+#include "controller/verdict/commands/control.h"
 #include "os/process.h"
 
 #include <fmt/format.h>

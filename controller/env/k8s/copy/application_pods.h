@@ -7,7 +7,7 @@
 //   3. The supervisor in front of its default container's own command. A pod whose program is to be process 1
 //      has a second sidecar instead, which repeats the program's assertions.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/settings.h"
 

@@ -2,7 +2,7 @@
 // The namespace of a copy of an application. A run makes and removes its own. A pod of `--parallel` may not,
 // because that would need permissions in the whole cluster. It is lent one for all of its runs.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/env/k8s/api/api.h"
 #include "controller/env/k8s/settings.h"
 

@@ -3,7 +3,7 @@
 // and its store is fetched at the end (store_transfer.h).
 
 #include "common/time.h"
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/env/k8s/job/folder_lines.h"
 #include "controller/env/k8s/objects/bundle.h"
 #include "controller/env/k8s/objects/manifests.h"

@@ -4,7 +4,7 @@
 // a result is never only in a pod that has ended. The Job outlives this process: ShardJob::name is all that
 // another one needs to go on.
 
-#include "controller/env/application.h"
+#include "controller/env/application/application.h"
 #include "controller/env/k8s/api/rights.h"
 #include "controller/env/k8s/job/folder_lines.h"
 #include "controller/env/k8s/objects/bundle.h"

@@ -1,0 +1,59 @@
+#pragma once
+// The examiner's part for the command `check`. The invariant must hold in the baseline, after each heal and
+// in the end. A write that is under way may break it for a moment, so the load rests meanwhile. Only the
+// result of each wait enters the history.
+
+#include "controller/run/examiner/examiner_part.h"
+#include "controller/run/recorder.h"
+
+namespace ordeal {
+
+class InvariantWatch : ExaminerPart {
+ public:
+  /// All references must outlive this.
+  InvariantWatch(const ExaminerPart& part, ClientPool& pool, Recorder& recorder);
+
+  [[nodiscard]] bool owns(ClientPool::Slot slot) const { return own_.owns(slot); }
+  void ended(ClientPool::Ended ended) { own_.ended(std::move(ended)); }
+
+  /// True: the baseline is over.
+  [[nodiscard]] bool run_starting(Now now, RunOutput& output);
+  /// The invariant did not hold in the baseline, and the tally says so.
+  [[nodiscard]] bool has_given_up() const { return has_given_up_; }
+  /// To be told after each step, from the beginning of the load on. `is_idle`: no other request is open.
+  void watch(Now now, bool no_fault, bool is_idle, RunOutput& output);
+  /// The system has recovered from the latest fault. True: the invariant has its result since then.
+  bool run_after_heal(MonotonicTime now);
+  /// After the last write. True: it is over.
+  [[nodiscard]] bool run_final(MonotonicTime now);
+  [[nodiscard]] bool holds_load() const { return wait_.has_value(); }
+  [[nodiscard]] bool is_due() const { return is_due_; }
+  void stop(RunOutput& output) { own_.abandon(output); }
+
+ private:
+  /// Until the invariant holds, or has had its time.
+  struct Wait {
+    MonotonicTime began;
+    MonotonicTime timed_from = began;
+    std::optional<MonotonicTime> disturbed = {};  ///< when another request was last open
+  };
+
+  void run_due(Now now, bool is_idle, RunOutput& output);
+  void take(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
+  void refuse_baseline(const Value& result);
+
+  const bool is_active_;
+  Recorder& recorder_;
+  ExaminerClients own_;
+  bool is_due_ = is_active_;
+  std::optional<Wait> wait_;
+  bool is_asking_ = false;
+  MonotonicTime rest_until_;
+  std::size_t turn_ = 0;
+  bool has_baseline_ = false;
+  bool has_given_up_ = false;
+  bool is_broken_ = false;  ///< by the latest result
+  bool is_final_ = false;
+};
+
+}  // namespace ordeal

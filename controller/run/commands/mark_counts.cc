@@ -1,0 +1,560 @@
+// When the marks are counted: in the baseline until they stand still, after each heal until the writes of
+// that round have come through, and in the end for as long as the number of wrong writes falls.
+
+#include "checkers/detail_members.h"
+#include "common/duration.h"
+#include "common/text_parts.h"
+#include "common/user_text.h"
+#include "controller/clients/program_client.h"
+#include "controller/run/commands/command_watch.h"
+#include "controller/run/commands/differences.h"
+#include "controller/run/commands/error_replies.h"
+#include "controller/run/commands/footprints.h"
+#include "controller/run/commands/unread_data.h"
+#include "controller/run/examiner/disk_restarts.h"
+#include "controller/run/examiner/round_reads.h"
+
+#include <fmt/format.h>
+
+namespace ordeal {
+namespace {
+
+constexpr std::int64_t kSampleWrites = 8;
+constexpr std::int64_t kBatchMax = 128;
+constexpr std::size_t kShownReplyBytesMax = 300;
+constexpr Duration kCountTimeout = seconds(120);
+constexpr Duration kCountRest = milliseconds(500);
+constexpr Duration kBaselineStill = seconds(5);
+/// For a second copy that a retry is about to make.
+constexpr Duration kFinalStill = seconds(3);
+/// By then the load has made writes that can overtake those of the round.
+constexpr Duration kHoldAfter = milliseconds(1500);
+constexpr Duration kHeldWriteGap = seconds(2);
+/// Counts between the faults stop once they have taken this long, if even the fastest was slow. They go on
+/// with --inspect, which must know of a failed round before the next fault.
+constexpr Duration kSlowCountsMax = seconds(20);
+constexpr Duration kSlowCount = seconds(1);
+/// A round waits for unusual values only while their number falls at least this often.
+constexpr Duration kValuesStill = seconds(5);
+constexpr std::size_t kMarksAlwaysRead = 2;  ///< the oldest and the newest
+
+class MarkCounts final : public CommandWatch {
+ public:
+  MarkCounts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder, FaultRunner& faults,
+             const Dependencies& connections)
+      : CommandWatch(part, pool, recorder), faults_(faults), connections_(connections) {}
+
+  void recorded(const Op& event) override {
+    footprints_.add(event, static_cast<std::size_t>(event.index));
+    const auto calls = event.extra.find(kCallsMember);
+    if (event.type == OpType::kOk && calls != event.extra.end() && write_number(event) > 0) {
+      // Its first line has the exit code.
+      const std::string reply = detail_text(calls->second.as_list()->back(), "reply");
+      replies_[write_number(event)] = reply.substr(reply.find('\n') + 1);
+    }
+  }
+
+  /// Otherwise a slow worker would never catch up, and the next fault would hit this round's writes.
+  [[nodiscard]] bool holds_load(MonotonicTime now) const override {
+    return stage_ == Stage::kLoad && progress_ == Progress::kOpen && wait_ && is_quiet_since(wait_->began) &&
+           wait_->counts >= 2 && now > wait_->began + kHoldAfter &&
+           ((plan_.random_faults && plan_.random_faults->in_rounds) || judges_written_rounds(plan_) ||
+            (plan_.control && plan_.control->holds_load));
+  }
+
+  bool run_final(MonotonicTime now) override {
+    if (stage_ == Stage::kLoad && footprints_.count_open() == 0) {
+      stage_ = Stage::kFinal;
+      wait_ = Wait{now};
+    }
+    return stage_ == Stage::kDone;
+  }
+
+ private:
+  /// Only ever moves forward.
+  enum class Stage : std::uint8_t { kBaseline, kLoad, kFinal, kRows, kDone };
+  struct Wait {
+    MonotonicTime began;
+    MonotonicTime progressed = began;
+    MonotonicTime counted = began;  ///< when the latest count began that succeeded
+    std::optional<MonotonicTime> failing_since = {};
+    std::int64_t fewest = INT64_MAX;
+    std::int64_t fewest_unusual = INT64_MAX;
+    MonotonicTime values_progressed = began;
+    int counts = 0;
+  };
+
+  [[nodiscard]] Duration at(MonotonicTime time) const { return recorder_.since_start(time); }
+
+  void append(std::string_view f, Value::Map value, MonotonicTime now, RunOutput& output) {
+    recorder_.append(make_op(kNemesisProcess, f, {}, std::move(value)), now, output);
+    recorded(output.history.back());
+  }
+
+  void write(Now now, RunOutput& output) {
+    const NodeId node = next_entry();
+    last_write_ = now.monotonic;
+    if (std::optional<Op> op = workload_.next(rng_, clients_.next_process(node)))
+      clients_.send({*std::move(op), node, Purpose::kDrawn, examiner_timeout(plan_)}, now, output);
+  }
+
+  void count(Now now, RunOutput& output) {
+    const bool is_whole = stage_ == Stage::kBaseline || (stage_ == Stage::kFinal && wait_->counts == 0);
+    // Other counts may skip the old rows of a large table.
+    const bool may_accuse = stage_ >= Stage::kFinal && (is_whole || !footprints_.wrong().empty());
+    Value::Map request{
+        {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", may_accuse}};
+    request["absent"] = absent_;
+    // A worker may create its table late.
+    request["surveys"] = is_whole && (stage_ == Stage::kFinal || wait_->counts == 2);
+    Value::List places;
+    for (const auto& [place, count] : footprints_.right()) places.emplace_back(place);
+    request["places"] = std::move(places);
+    const std::vector<std::string> seen = footprints_.places();
+    if (stage_ == Stage::kBaseline) request["watched"] = Value::List(seen.begin(), seen.end());
+    if (stage_ != Stage::kBaseline) differences_.complete_request(request);
+    const Duration fresh = stage_ == Stage::kLoad       ? Duration()
+                           : stage_ == Stage::kBaseline ? at(now.monotonic)
+                                                        : at(wait_->began);
+    std::vector<std::int64_t> marks = stage_ == Stage::kRows ? examples() : footprints_.marks_to_read(fresh);
+    if (stage_ == Stage::kFinal && marks.size() <= kMarksAlwaysRead) {
+      for (const std::int64_t number : differences_.marks_to_read()) {
+        if (std::ranges::count(marks, number) == 0) marks.push_back(number);
+      }
+    }
+    request["marks"] = Value::List(marks.begin(), marks.end());
+    request["shows_rows"] = stage_ == Stage::kRows;
+    ask(kCountMarks, std::move(request), kCountTimeout, now, output);
+  }
+
+  /// All counts of a round go to one node, because replicas may lag. At the others, `read` must only work.
+  [[nodiscard]] bool owes_reads() const {
+    return footprints_.right().contains(kReadPlace) && readers_.has_success() && readers_.is_open();
+  }
+
+  void try_read(Now now, RunOutput& output) {
+    ask_at(readers_.next(), make_op({}, kTryRead, {}, Value::Map{{"absent", absent_}}), kCountTimeout, now,
+           output);
+  }
+
+  void take_tried_read(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
+    if (!is_quiet_since(reply.request.sent)) return;
+    const bool succeeded = reply.completion.type == OpType::kOk;
+    readers_.answered(reply.request.node, succeeded);
+    if (!wait_ || (succeeded && readers_.is_open())) return;
+    const bool is_late = !succeeded && fails_too_long(reply, now);
+    if (!succeeded) rest_until_ = now + kCountRest;
+    if (is_late) readers_.close();
+    if (!readers_.is_open()) wait_->failing_since.reset();
+    record_call(kTryRead, reply.request, reply.completion.error, is_late && !lacks_a_node(), now, output);
+  }
+
+  bool fails_too_long(const ExaminerClients::Reply& reply, MonotonicTime now) {
+    if (!wait_->failing_since || is_starting(now)) wait_->failing_since = reply.request.sent;
+    return reply.request.sent >= *wait_->failing_since + plan_.expect_recovery;
+  }
+
+  /// A right write, and the first wrong one of each kind.
+  [[nodiscard]] std::vector<std::int64_t> examples() const {
+    std::map<Footprints::Defect, std::int64_t> first;
+    for (const Footprints::WrongWrite& wrong : footprints_.wrong()) {
+      if (wrong.is_violation) first.emplace(wrong.defect, wrong.number);
+    }
+    std::vector<std::int64_t> marks;
+    if (footprints_.right_example() > 0) marks.push_back(footprints_.right_example());
+    for (const auto& [defect, number] : first) marks.push_back(number);
+    return marks;
+  }
+
+  bool run_baseline(Now now, RunOutput& output) override {
+    if (owes_reads() && may_ask(now.monotonic)) try_read(now, output);
+    if (stage_ != Stage::kBaseline) return !owes_reads();
+    if (footprints_.count_open() > 0) return false;
+    if (footprints_.count_acknowledged() >= kSampleWrites) {
+      if (!wait_) wait_ = Wait{now.monotonic};
+      if (may_ask(now.monotonic)) count(now, output);
+    } else if (footprints_.last_number() - footprints_.count_acknowledged() < kSampleWrites) {
+      write(now, output);
+    } else {
+      give_up("commands-failed",
+              fmt::format("`write` succeeded only {} of {} times before any fault. Its errors are in "
+                          "history.jsonl. It must succeed for each new $MARK",
+                          footprints_.count_acknowledged(), footprints_.last_number()));
+    }
+    return false;
+  }
+
+  void healed() override {
+    has_stall_ = false;
+    readers_.repeat(one_node_is_enough());
+    if (stage_ == Stage::kLoad) wait_.reset();
+    if (stage_ == Stage::kFinal) wait_ = Wait{healed_at_};
+  }
+
+  void run_due(Now now, RunOutput& output) override {
+    differences_.follow_faults(!is_quiet_since(now.monotonic), at(now.monotonic));
+    if (stage_ == Stage::kDone || !is_set_up()) return;
+    if (stage_ == Stage::kLoad) {
+      if (progress_ != Progress::kOpen || footprints_.write(footprints_.newest()).began < at(healed_at_))
+        return;
+      if (fastest_count_ > kSlowCount && counting_time_ > kSlowCountsMax && !plan_.is_inspected)
+        return settle(false, now.monotonic, output);
+      if (!wait_) wait_ = Wait{now.monotonic};
+      if (holds_load(now.monotonic) && now.monotonic > last_write_ + kHeldWriteGap) write(now, output);
+    }
+    if (writes_owed_ > 0) {
+      if (footprints_.count_open() > 0) return;
+      --writes_owed_;
+      return write(now, output);
+    }
+    if (may_ask(now.monotonic) && (stage_ == Stage::kLoad || footprints_.count_open() == 0))
+      owes_reads() ? try_read(now, output) : count(now, output);
+  }
+
+  void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) override {
+    if (reply.request.op.f == kTryRead) return take_tried_read(reply, now, output);
+    const Value& answer = reply.completion.value;
+    if (stage_ == Stage::kRows) {
+      const Value* rows = reply.completion.type == OpType::kOk ? answer.find("rows") : nullptr;
+      return finish(rows != nullptr ? *rows : Value(), now, output);
+    }
+    // What a count sees during a fault says nothing.
+    if (!wait_ || reply.request.sent < wait_->began || !is_quiet_since(reply.request.sent)) return;
+    const Duration taken = milliseconds(detail_number(answer, "database_ms"));
+    rest_until_ = now + std::max(kCountRest, stage_ == Stage::kFinal ? taken * 3 : Duration());
+    if (reply.completion.type != OpType::kOk || answer.find("places") == nullptr)
+      return take_failure(reply, now, output);
+    const MonotonicTime previous = std::exchange(wait_->counted, reply.request.sent);
+    ++wait_->counts;
+    readers_.answered(reply.request.node, true);
+    if (absent_.is_nil()) absent_ = answer.member("absent");
+    wait_->failing_since.reset();
+    if (!owes_reads()) starts_until_ = {};
+    append(kMarkCount,
+           {{"began", at(reply.request.sent).ns()},
+            {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
+            {"places", *answer.find("places")}},
+           now, output);
+    if (stage_ == Stage::kBaseline) return learn(answer, previous, now, output);
+    if (!plan_.control) differences_.add_count(answer, at(reply.request.sent));
+    if (stage_ == Stage::kFinal && wait_->counts == 1) name_unread_data(answer, connections_, tally_);
+    if (stage_ == Stage::kFinal) return conclude(now, output);
+    fastest_count_ = std::min(fastest_count_.value_or(taken), taken);
+    counting_time_ = counting_time_ + taken;
+    follow_backlog(now, output);
+  }
+
+  void take_failure(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
+    const std::string read_error = detail_text(reply.completion.value, "read_error");
+    asked_ = kNoNode;
+    const bool is_late = fails_too_long(reply, now);
+    const bool is_overdue = is_late && !read_error.empty() && nodes_.had_faults() && !lacks_a_node();
+    if (!read_error.empty() && stage_ != Stage::kBaseline)
+      record_call("read", reply.request, read_error, is_overdue, now, output);
+    if (!is_late || (is_overdue && stage_ == Stage::kLoad)) return;
+    if (stage_ == Stage::kLoad) return settle(false, now, output);  // The final count decides.
+    const std::string error = read_error.empty() ? reply.completion.error : "`read` " + read_error;
+    give_up("marks-uncounted", fmt::format("the marks could not be counted {}: {}",
+                                           stage_ == Stage::kFinal ? "in the end" : "before any fault",
+                                           terminal_text(error, 1000)));
+    stage_ = Stage::kDone;
+  }
+
+  /// Whether the latest count began a whole `expect.recovery` after this number last fell.
+  bool has_stalled(std::int64_t number, MonotonicTime now) {
+    if (number < wait_->fewest || nodes_.starting_until(now)) wait_->progressed = now;
+    wait_->fewest = std::min(wait_->fewest, number);
+    return wait_->counted >= wait_->progressed + plan_.expect_recovery;
+  }
+
+  /// `previous`: when the count before this one began.
+  void learn(const Value& answer, MonotonicTime previous, MonotonicTime now, RunOutput& output) {
+    differences_.add_baseline(answer, at(wait_->counted));
+    Value places = *answer.find("places");
+    std::erase_if(*places.as_map(), [&](const auto& each) { return differences_.is_soft(each.first); });
+    const bool has_changed = std::exchange(last_places_, places) != last_places_;
+    if (has_changed) wait_->progressed = now;
+    Footprints::Counts stated = counts_in(answer.member("statement").find("footprint"));
+    std::erase_if(stated, [](const auto& each) { return each.second == 0; });
+    const Footprints::Counts right = footprints_.common();
+    const auto agrees = [](const Footprints::Counts& wanted, const Footprints::Counts& seen) {
+      return std::ranges::includes(seen, wanted);
+    };
+    // Marks that differ, or none at all, may be those of a slow worker.
+    const auto is_firm = [&](const std::string& place) { return !differences_.is_soft(place); };
+    const auto firm = std::ranges::count_if(right, is_firm, &Footprints::Counts::value_type::first);
+    const bool is_plain =
+        stated.empty() && firm > 0 && std::ranges::count_if(footprints_.uneven(), is_firm) == firm;
+    const Duration still =
+        is_plain ? kBaselineStill : std::max(kBaselineStill * 3, plan_.expect_recovery / 2);
+    const bool is_still = wait_->counted >= wait_->progressed + still;
+    if (!is_still && (stated.empty() || !agrees(stated, right))) {
+      // A slow count uses up the time too, so only a change that surely came late shows restless marks.
+      if (!has_changed || previous < wait_->began + still + plan_.expect_recovery * 3) return;
+      return give_up("no-footprint",
+                     "the marks of the first writes never stood still. List the tables that keep "
+                     "changing under `ignore`, or state `footprint` in system.yaml");
+    }
+    bool is_possible = false;
+    for (std::int64_t n = 1; n <= footprints_.last_number(); ++n)
+      is_possible = is_possible || agrees(stated, footprints_.counts_of(n));
+    if ((stated.empty() && right.empty()) || !is_possible)
+      return give_up("no-footprint", why_no_footprint(stated));
+    if (are_values_known()) begin_load(answer, stated, now, output);
+  }
+
+  /// A status may change while the counts stand still. A value that never rests must not hold up the run.
+  [[nodiscard]] bool are_values_known() const {
+    const Duration waited = wait_->counted - wait_->began;
+    if (!differences_.unmet_statement().empty())
+      return waited >= std::max(kBaselineStill * 3, plan_.expect_recovery);
+    const std::optional<Duration> changed = differences_.baseline_changed();
+    return !changed || at(wait_->counted) >= *changed + kBaselineStill || waited >= kBaselineStill * 3;
+  }
+
+  void begin_load(const Value& answer, const Footprints::Counts& stated, MonotonicTime now,
+                  RunOutput& output) {
+    if (std::string unmet = differences_.unmet_statement(); !unmet.empty())
+      return give_up("no-footprint", std::move(unmet));
+    const Footprints::Counts common = footprints_.common();
+    Footprints::Counts right = stated;
+    Footprints::Counts soft;
+    std::set<std::string> lenient;
+    for (const auto& [place, count] : common) {
+      const std::string kind = detail_text(answer.member("kinds"), place);
+      if (kind == kSoftPlace && !stated.contains(place)) soft[place] = count;
+      if (stated.empty() && !differences_.is_soft(place)) right[place] = count;
+      if (stated.empty() && kind == kLenientPlace) lenient.insert(place);
+    }
+    // Only a stand-in's `read` is soft. If it is the one trace of a write, a missing mark is a lost write.
+    const bool has_only_stand_in = right.empty() && soft.contains(kReadPlace);
+    if (has_only_stand_in) right.insert(soft.extract(kReadPlace));
+    if (right.empty())
+      return give_up(
+          "no-footprint",
+          fmt::format("each write leaves {}, which may be a cache or may expire. If writes must stay there, "
+                      "add `{}` to `commands`",
+                      footprint_text(common), footprint_line(common)));
+    if (lenient.size() == right.size()) lenient.clear();
+    if (has_only_stand_in) lenient = {kReadPlace};
+    differences_.learn(right, lenient, at(wait_->counted) - kBaselineStill);
+    Value::Map line{{"places", Value::Map(right.begin(), right.end())}};
+    if (!stated.empty()) line["stated"] = true;
+    if (answer.find("atomic") != nullptr) line["atomic"] = true;
+    if (!lenient.empty()) line[kLenientPlace] = Value::List(lenient.begin(), lenient.end());
+    Value::List names;
+    for (const auto& [place, count] : soft) names.emplace_back(place);
+    if (!soft.empty()) line[kSoftPlace] = std::move(names);
+    append(kRightFootprint, std::move(line), now, output);
+    const char* doubt =
+        soft.contains(kReadPlace) ? ", where other counts only differ" : ", which may be a cache";
+    output.notes.push_back(fmt::format("footprint: each write leaves {}{}", footprint_text(right),
+                                       soft.empty() ? "" : ". Also " + footprint_text(soft) + doubt));
+    stage_ = Stage::kLoad;
+    wait_.reset();
+  }
+
+  [[nodiscard]] std::string why_no_footprint(const Footprints::Counts& stated) const {
+    const std::string last = footprint_text(footprints_.counts_of(footprints_.newest()));
+    if (!stated.empty())
+      return fmt::format(
+          "`footprint` says {}, but no write left that before any fault. The last one left {}. "
+          "Correct it, or remove it",
+          footprint_text(stated), last);
+    if (!footprints_.uneven().empty())
+      return fmt::format(
+          "the first writes left different numbers of marks in each place. The last one left {}. "
+          "Make each write store its $MARK in the same way, and let `read` print all of them",
+          last);
+    return "no mark of the first writes was found anywhere. Make `write` store $MARK as text, and fail on a "
+           "redirect or an error page. If the data is not in PostgreSQL, MySQL, MariaDB, SQLite, MongoDB, "
+           "Redis or "
+           "Valkey, add a `read` command that prints it";
+  }
+
+  void follow_backlog(MonotonicTime now, RunOutput& output) {
+    // Losses may go on after the heal, and the next fault must not be blamed for them.
+    const bool goes_on_losing = footprints_.newest_loss() > at(healed_at_);
+    const std::int64_t pending =
+        footprints_.count_pending(at(wait_->began) + (goes_on_losing ? kHoldAfter : Duration()));
+    // Two counts with writes between them show whether marks leave a place.
+    if (pending == 0 && wait_->counts >= 2 && plan_.is_inspected && keeps_round_open(now)) return;
+    if (pending == 0 && wait_->counts >= 2) return follow_values(now, output);
+    // A worker that is busy with writes of unknown outcome makes progress too.
+    if (!has_stalled(pending - footprints_.count_right(), now) || pending == 0) return;
+    record_stall(pending, now, output);
+  }
+
+  /// Usually only the final count decides about wrong writes. A user who wants to look at the system needs to
+  /// know before the next fault.
+  bool keeps_round_open(MonotonicTime now) {
+    if (std::ranges::none_of(footprints_.wrong(), &Footprints::WrongWrite::is_violation)) return false;
+    if (now > wait_->began + plan_.expect_recovery) progress_ = Progress::kFailed;
+    return true;
+  }
+
+  /// Otherwise the next fault would be blamed for a status that this one has left.
+  void follow_values(MonotonicTime now, RunOutput& output) {
+    const std::int64_t unusual = waits_for_values_ ? differences_.count_pending(at(wait_->began)) : 0;
+    if (unusual == 0) return settle(wait_->counts > 2, now, output);
+    if (unusual < wait_->fewest_unusual) wait_->values_progressed = now;
+    wait_->fewest_unusual = std::min(wait_->fewest_unusual, unusual);
+    if (wait_->counted < wait_->values_progressed + kValuesStill) return;
+    waits_for_values_ = false;
+    settle(false, now, output);
+  }
+
+  void record_stall(std::int64_t pending, MonotonicTime now, RunOutput& output) {
+    append(kWorkStalled, {{"writes", pending}, {"since", footprints_.pending_since().ns()}}, now, output);
+    progress_ = Progress::kFailed;
+    has_stall_ = true;
+  }
+
+  /// A node may serve from memory what it could not write. False: no such node is left.
+  bool restart_failed_writer(MonotonicTime now, RunOutput& output) {
+    const auto next = faults_.failed_writers().upper_bound(restarted_);
+    if (next == faults_.failed_writers().end() || plan_.system.is_attached || lacks_a_node()) return false;
+    restarted_ = *next;
+    first_restart_ = first_restart_.value_or(now);
+    starts_until_ = now + plan_.system.start_timeout;
+    progress_ = Progress::kSettled;
+    faults_.restart({restarted_}, FaultRunner::Restart::kToReadDisk, now, output);
+    return true;
+  }
+
+  void excuse_store_in_memory(MonotonicTime now, RunOutput& output) {
+    append(kOldWritesGone, {{"since", at(first_restart_.value()).ns()}}, now, output);
+    tally_.leave_unchecked("durability", in_memory_text(restarted_));
+    finish({}, now, output);
+  }
+
+  /// Nil if the system is attached, because its replies may hold real data.
+  [[nodiscard]] Value shown_reply(std::int64_t number) const {
+    if (plan_.system.is_attached || !replies_.contains(number)) return {};
+    return terminal_text(without_blanks(replace_all(replies_.at(number), "\n", " ")), kShownReplyBytesMax);
+  }
+
+  /// The wait is over. Tells the writes that still wait, and those that were refused, from the wrong ones.
+  void sort_missing_writes(MonotonicTime now, RunOutput& output) {
+    const std::int64_t pending = footprints_.count_pending(at(now));
+    is_waiting_ =
+        nodes_.had_faults() && pending - footprints_.count_pending(at(healed_at_)) >= kTrailingWrites;
+    if (is_waiting_ && !has_stall_) record_stall(pending, now, output);
+    const std::vector<std::int64_t> refused = find_refused_writes(footprints_, replies_);
+    if (refused.empty()) return;
+    append(kErrorReplies,
+           {{"writes", Value::List(refused.begin(), refused.end())},
+            {"reply", shown_reply(refused.front())},
+            {"usual_reply", shown_reply(replies_.begin()->first)}},
+           now, output);
+  }
+
+  /// A `read` that takes one mark at a time needs several counts for all of them.
+  [[nodiscard]] bool owes_soft_reads() const {
+    return differences_.is_soft(kReadPlace) && !footprints_.right().contains(kReadPlace) &&
+           footprints_.baseline_now().contains(kReadPlace) &&
+           footprints_.marks_to_read(at(wait_->began)).size() > kMarksAlwaysRead;
+  }
+
+  void conclude(MonotonicTime now, RunOutput& output) {
+    const std::int64_t unseen = footprints_.count_unseen(at(wait_->began));
+    const std::int64_t unusual = differences_.count_all();
+    const std::int64_t wrong =
+        std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
+    const bool is_late =
+        has_stalled(unseen * (kMarksMax + 1) + std::ssize(footprints_.wrong()) + unusual, now);
+    // A page in the order of random ids lacks scattered writes. More writes push out those of the baseline
+    // too.
+    const bool may_be_page = plan_.control && footprints_.newest_loss() > Duration();
+    const auto may_be_window = [&](const auto& place) {
+      return footprints_.may_be_window(place.first) || (may_be_page && place.first == kReadPlace);
+    };
+    if (unseen > 0) {
+      rest_until_ = now;
+      if (!is_late) return;
+      tally_.blame("marks-uncounted", fmt::format("`read` did not get through {}", plural(unseen, "mark")));
+      stage_ = Stage::kDone;
+    } else if (wrong == 0 && (owes_soft_reads() || unusual > 0) && !is_late) {
+      if (wait_->counted >= wait_->began + kFinalStill && !std::exchange(has_told_values_, true))
+        output.notes.push_back(fmt::format(
+            "some writes differ from the first ones. Waiting for work in the background, for at least {}",
+            print_duration(plan_.expect_recovery)));
+    } else if (wrong == 0) {
+      if (wait_->counted >= wait_->began + kFinalStill && !restart_failed_writer(now, output))
+        finish({}, now, output);
+    } else if (first_restart_ && footprints_.has_lost_baseline()) {
+      // It may still be loading its files.
+      if (is_late) excuse_store_in_memory(now, output);
+    } else if (next_batch_ <= kBatchMax && std::ranges::any_of(footprints_.checked(), may_be_window)) {
+      // These push the oldest rows out of a capped table, which shows it to be one. Those may be of probes.
+      writes_owed_ = std::exchange(next_batch_, next_batch_ * 2);
+      wait_->fewest = INT64_MAX;
+    } else if (!std::exchange(has_told_wait_, true)) {
+      output.notes.push_back(fmt::format("waiting for {} to settle, for at least {}", plural(wrong, "write"),
+                                         print_duration(plan_.expect_recovery)));
+    } else if (now > wait_->began + kHoldAfter && footprints_.count_pending(at(now)) > 0 &&
+               !std::exchange(has_trailed_, true)) {
+      // If these come through, the last writes are lost. Otherwise the work has stalled.
+      writes_owed_ = kTrailingWrites;
+      wait_->fewest = INT64_MAX;
+    } else if (is_late && lacks_a_node()) {
+      tally_.blame("marks-uncounted", "some writes are wrong, but a fault may have removed a node for good");
+      stage_ = Stage::kDone;
+    } else if (is_late) {
+      sort_missing_writes(now, output);
+      stage_ = Stage::kRows;
+    }
+  }
+
+  void finish(Value rows, MonotonicTime now, RunOutput& output) {
+    Value::Map line;
+    if (!rows.is_nil()) line["rows"] = std::move(rows);
+    if (is_waiting_) line["waiting"] = true;
+    for (const std::int64_t number : stage_ == Stage::kRows ? examples() : std::vector<std::int64_t>())
+      set_detail(line["replies"], std::to_string(number), shown_reply(number));
+    if (const Value found = differences_.conclude(at(wait_->began), plan_.expect_recovery); !found.is_nil())
+      append(kDifferences, *found.as_map(), now, output);
+    append(kMarksSettled, std::move(line), now, output);
+    if (footprints_.checked().empty())
+      tally_.blame("no-footprint",
+                   "marks left every place while no fault was active, as they leave a queue or a page of the "
+                   "latest entries. Let `read` print all writes. If they must stay, state `footprint` in "
+                   "system.yaml");
+    stage_ = Stage::kDone;
+  }
+
+  FaultRunner& faults_;
+  const Dependencies& connections_;
+  Footprints footprints_;
+  Differences differences_{footprints_};
+  WriteReplies replies_;
+  RollCall readers_{nodes_};
+  Value absent_;  ///< how `read` ends for a mark that does not exist
+  Rng rng_{0};    ///< the workload draws nothing
+  Stage stage_ = Stage::kBaseline;
+  std::optional<Wait> wait_;  ///< of this stage, or since the system has served after the latest heal
+  Value last_places_;         ///< of the baseline's latest count
+  MonotonicTime last_write_;
+  std::int64_t writes_owed_ = 0;
+  std::int64_t next_batch_ = kSampleWrites;
+  bool has_told_wait_ = false;
+  bool has_told_values_ = false;
+  bool waits_for_values_ = true;  ///< until a round has done so in vain
+  bool has_trailed_ = false;
+  bool has_stall_ = false;   ///< the history says so, since the latest heal
+  bool is_waiting_ = false;  ///< in the end, the newest writes still wait for stalled work
+  NodeId restarted_;         ///< the latest whose disk was read
+  std::optional<MonotonicTime> first_restart_;
+  // Of the databases, between the faults.
+  std::optional<Duration> fastest_count_;
+  Duration counting_time_;
+};
+
+}  // namespace
+
+std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool, Recorder& recorder,
+                                               FaultRunner& faults, const Dependencies& connections) {
+  return std::make_unique<MarkCounts>(part, pool, recorder, faults, connections);
+}
+
+}  // namespace ordeal

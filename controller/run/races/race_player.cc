@@ -1,0 +1,239 @@
+#include "controller/run/races/race_player.h"
+
+#include "checkers/detail_members.h"
+#include "common/user_text.h"
+#include "controller/run/commands/command_terms.h"
+
+namespace ordeal {
+namespace {
+
+constexpr Duration kReadChangeTimeout = seconds(60);
+constexpr Duration kReadChangeRest = milliseconds(200);
+
+std::size_t count_senders(const RacePlay& play) {
+  return play.senders == Senders::kNobody ? 0 : play.senders == Senders::kOne ? 1 : 2;
+}
+
+bool has_met_call(const Value& totals, const RacePlay& play) {
+  return play.call && detail_number(totals.member(node_name(play.call->node)), "struck_messages") > 0;
+}
+
+}  // namespace
+
+void RacePlayer::enter(Stage next) {
+  ORDEAL_CHECK(next > stage_);
+  stage_ = next;
+}
+
+void RacePlayer::begin(PlayOrder order, Cast cast, Now now, RunOutput& output) {
+  enter(Stage::kBegin);
+  order_ = std::move(order);
+  cast_ = std::move(cast);
+  order_.play.errors.resize(count_senders(order_.play));
+  sent_ = ended_ = 0;
+  has_second_ended_ = false;
+  still_since_.reset();
+  ask_reader(kBeginPlay, now, output);
+}
+
+void RacePlayer::ask_reader(const char* f, Now now, RunOutput& output) {
+  const Value::Map value{{"marks", Value::List{cast_.marks[0], cast_.marks[1]}},
+                         {"idle", order_.play.senders == Senders::kNobody},
+                         {"rest_ms", order_.rest.ms()}};
+  reads_.send({make_op({}, f, order_.play.request, value), cast_.reader, ExaminerClients::Purpose::kProbe,
+               kReadChangeTimeout + order_.rest},
+              now, output);
+}
+
+void RacePlayer::ask_agents(decltype(EnvironmentRequest::verb) verb, RunOutput& output) {
+  ORDEAL_CHECK(!asked_);
+  answer_.reset();
+  asked_ = faults_.ask(std::move(verb), output);
+}
+
+void RacePlayer::remove_fault(RunOutput& output) {
+  is_injected_ = false;
+  is_removing_ = true;
+  ask_agents(RemoveFault{fault_}, output);
+}
+
+void RacePlayer::result(const EnvironmentResult& result) {
+  if (asked_ != result.id) return;
+  asked_.reset();
+  answer_ = result;
+  if (!std::exchange(is_removing_, false)) return;
+  take_totals(result.measured.member("totals"));
+  if (result.outcome != EnvironmentOutcome::kVerified)
+    order_.play.problem = "the hold of a call did not end: " + result.reason;
+}
+
+void RacePlayer::take_totals(const Value& totals) {
+  RacePlay& play = order_.play;
+  if (has_met_call(totals, play)) play.held = std::max(play.held, nanoseconds(1));
+  for (const auto& [node, own] : totals.as_map() != nullptr ? *totals.as_map() : Value::Map()) {
+    const std::vector<std::string> reads = detail_texts(own, "reads");
+    std::map<std::string, std::uint32_t> counts;
+    for (const std::string& text : detail_texts(own, "calls"))
+      play.calls.push_back(
+          {parse_node_name(node), text, ++counts[text], std::ranges::count(reads, text) == 0});
+  }
+}
+
+void RacePlayer::send_next(Now now, RunOutput& output) {
+  if (sent_ == count_senders(order_.play)) return;
+  const std::size_t who = order_.play.timing == Timing::kReversed ? 1 - sent_ : sent_;
+  ++sent_;
+  Value::Map value{{"mark", cast_.marks.at(who)}};
+  if (!before_.is_nil()) value["before"] = before_;
+  requests_.send({make_op({}, kSendRequest, order_.play.request, std::move(value)), cast_.entries.at(who),
+                  ExaminerClients::Purpose::kDrawn, plan_.client.operation_timeout + order_.hold, who},
+                 now, output);
+}
+
+bool RacePlayer::has_rested(MonotonicTime now) const {
+  return ended_ == sent_ && now >= last_end_ + order_.rest;
+}
+
+bool RacePlayer::run_begin(RunOutput& output) {
+  const std::vector<ExaminerClients::Reply> replies = reads_.take_replies();
+  if (replies.empty()) return false;
+  const Op& answer = replies.front().completion;
+  RacePlay& play = order_.play;
+  play.problem = answer.type == OpType::kOk ? detail_text(answer.value, "error") : answer.error;
+  if (!play.problem.empty()) return enter(Stage::kDone), true;
+  before_ = answer.value.member("before");
+  if (play.call || (order_.lists_calls && !cast_.stores.empty() && why_no_holds_.empty())) {
+    MessageFault fault{.shape = play.timing == Timing::kLostReply ? "lose-reply" : "hold"};
+    fault.call = play.call ? CallChoice{play.call->text, play.call->number} : CallChoice();
+    const std::vector<NodeId> nodes = play.call ? std::vector{play.call->node} : cast_.stores;
+    ask_agents(ApplyFault{++fault_, RemoteFault{nodes, std::string(kToPeers), false, {}, std::move(fault)}},
+               output);
+    is_injected_ = true;
+  }
+  return enter(Stage::kInject), true;
+}
+
+bool RacePlayer::run_inject(Now now, RunOutput& output) {
+  if (asked_) return false;
+  last_end_ = now.monotonic;
+  if (is_injected_ && answer_.value().outcome == EnvironmentOutcome::kUnsupported && !order_.play.call) {
+    why_no_holds_ = answer_->reason;
+    is_injected_ = false;
+  } else if (is_injected_ && answer_->outcome != EnvironmentOutcome::kVerified) {
+    order_.play.problem = "its calls could not be held: " + answer_->reason;
+    return enter(Stage::kEnd), true;
+  }
+  send_next(now, output);
+  if (order_.play.timing == Timing::kAtOnce) send_next(now, output);
+  return enter(order_.play.call && order_.play.senders != Senders::kOne ? Stage::kFirst : Stage::kSecond),
+         true;
+}
+
+bool RacePlayer::run_first(Now now, RunOutput& output) {
+  if (asked_) return false;
+  if (has_met_call(answer_.value().measured, order_.play)) {
+    held_since_ = now.monotonic;
+    if (order_.play.timing == Timing::kHeld) send_next(now, output);
+    return enter(Stage::kHold), true;
+  }
+  if (!has_rested(now.monotonic)) return ask_agents(ProbeFault{fault_}, output), false;
+  remove_fault(output);
+  return enter(Stage::kRelease), true;
+}
+
+/// The second request may wait for a lock of the first, or for the only thread of its server.
+bool RacePlayer::run_hold(MonotonicTime now, RunOutput& output) {
+  const bool is_over = has_second_ended_ && now >= last_end_ + order_.rest;
+  if (!is_over && now < held_since_ + order_.hold) return false;
+  order_.play.held = now - held_since_;
+  order_.play.second_waited = sent_ == 2 && !has_second_ended_;
+  remove_fault(output);
+  return enter(Stage::kRelease), true;
+}
+
+bool RacePlayer::run_release(MonotonicTime now) {
+  if (asked_) return false;
+  last_end_ = std::max(last_end_, now);
+  return enter(Stage::kSecond), true;
+}
+
+bool RacePlayer::run_end(MonotonicTime now, RunOutput& output) {
+  if (asked_ || !has_rested(now)) return false;
+  if (is_injected_) return remove_fault(output), false;
+  next_read_ = now;
+  return enter(order_.play.problem.empty() ? Stage::kRead : Stage::kDone), true;
+}
+
+bool RacePlayer::run_read(Now now, RunOutput& output) {
+  RacePlay& play = order_.play;
+  for (const auto& [request, answer] : reads_.take_replies()) {
+    play.problem = answer.type == OpType::kOk ? detail_text(answer.value, "error") : answer.error;
+    if (!play.problem.empty()) return enter(Stage::kDone), true;
+    ChangeReading reading = JsonFields::member<ChangeReading>(*answer.value.as_map(), "reading");
+    if (!still_since_ || !schedule_.are_alike(reading.change, play.reading.change)) {
+      play.settled = still_since_ ? request.sent - last_end_ : Duration();
+      still_since_ = request.sent;
+    }
+    play.reading = std::move(reading);
+    if (schedule_.expects(play) || request.sent >= *still_since_ + order_.still)
+      return enter(Stage::kDone), true;
+    if (request.sent >= last_end_ + order_.rest + plan_.expect_recovery) {
+      play.settled = Duration();  // What never stands still is not the request's work.
+      return enter(Stage::kDone), true;
+    }
+    next_read_ = now.monotonic + kReadChangeRest;
+  }
+  if (reads_.is_idle() && now.monotonic >= next_read_) ask_reader(kReadChange, now, output);
+  return false;
+}
+
+bool RacePlayer::run_stage(Now now, RunOutput& output) {
+  switch (stage_) {
+    case Stage::kBegin:
+      return run_begin(output);
+    case Stage::kInject:
+      return run_inject(now, output);
+    case Stage::kFirst:
+      return run_first(now, output);
+    case Stage::kHold:
+      return run_hold(now.monotonic, output);
+    case Stage::kRelease:
+      return run_release(now.monotonic);
+    case Stage::kSecond:
+      if (!has_rested(now.monotonic)) return false;
+      send_next(now, output);
+      return enter(Stage::kEnd), true;
+    case Stage::kEnd:
+      return run_end(now.monotonic, output);
+    case Stage::kRead:
+      return run_read(now, output);
+    case Stage::kIdle:
+    case Stage::kDone:
+      break;
+  }
+  return false;
+}
+
+std::optional<RacePlay> RacePlayer::run_due(Now now, RunOutput& output) {
+  for (const auto& [request, answer] : requests_.take_replies()) {
+    ++ended_;
+    last_end_ = now.monotonic;
+    order_.play.errors.at(request.tag) = answer.type == OpType::kOk ? ""
+                                         : answer.error.empty()     ? "failed"
+                                                                    : answer.error;
+    if (request.tag == 0) order_.play.took = now.monotonic - request.sent;
+    has_second_ended_ = has_second_ended_ || request.tag == 1;
+  }
+  while (run_stage(now, output)) {
+  }
+  if (stage_ != Stage::kDone) return std::nullopt;
+  stage_ = Stage::kIdle;
+  return std::move(order_.play);
+}
+
+void RacePlayer::stop(RunOutput& output) {
+  requests_.abandon(output);
+  reads_.abandon(output);
+}
+
+}  // namespace ordeal

@@ -1,0 +1,258 @@
+// The verdict on the workload `races`. A difference counts once it has repeated, and further plays in turn do
+// not have it. Trials with the same difference are one finding.
+
+#include "checkers/simple/judging.h"
+#include "checkers/simple/stall_times.h"
+#include "common/byte_text.h"
+#include "common/user_text.h"
+#include "controller/run/commands/command_terms.h"
+#include "controller/run/races/race_evidence.h"
+#include "controller/verdict/races/race_words.h"
+#include "controller/verdict/rounds.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+namespace ordeal::verdict {
+namespace {
+
+using report::RoundOutcome;
+
+struct PlayedRound {
+  std::string name;
+  const RaceEvidence* evidence = nullptr;
+  std::vector<std::size_t> plays = {};  ///< indexes into its evidence
+  std::vector<std::size_t> lines = {};  ///< of each in the history
+};
+
+/// A difference in one play.
+struct Showing {
+  const PlayedRound* round = nullptr;
+  std::size_t play = 0;
+  std::size_t line = 0;
+  RaceDifference difference;
+  bool is_confirmed = false;
+
+  [[nodiscard]] const RacePlay& played() const { return round->evidence->plays()[play]; }
+  [[nodiscard]] bool counts() const { return is_confirmed && difference.is_violation; }
+  [[nodiscard]] std::string code() const { return counts() ? race_code(difference) : kDiffers; }
+  /// Equal for the showings of one finding.
+  [[nodiscard]] auto finding() const {
+    return std::tuple(played().request, played().timing == Timing::kLostReply, difference.fact.table, code());
+  }
+};
+
+class PlayedRaces {
+ public:
+  explicit PlayedRaces(const HistoryTable& history) {
+    for (const std::size_t line : nemesis_lines(history, kRacePlay)) {
+      const Op op = history.op(line);
+      Result<RacePlay> play =
+          JsonFields::read<RacePlay>(op.value.as_map() != nullptr ? *op.value.as_map() : Value::Map());
+      is_damaged = is_damaged || !play.ok();
+      if (!play.ok()) continue;
+      RaceEvidence& own = requests[play->request];
+      if (rounds.empty() || rounds.back().name != play->round) rounds.push_back({play->round, &own});
+      rounds.back().plays.push_back(own.plays().size());
+      rounds.back().lines.push_back(line);
+      own.add(*std::move(play));
+    }
+  }
+  PlayedRaces(const PlayedRaces&) = delete;
+  PlayedRaces& operator=(const PlayedRaces&) = delete;
+  ~PlayedRaces() = default;
+
+  std::map<std::string, RaceEvidence> requests;
+  std::vector<PlayedRound> rounds;
+  bool is_damaged = false;
+};
+
+/// One for each finding. If a play has too many rows or too few, all else that differs follows from that.
+std::vector<Showing> showings_of(const PlayedRound& round) {
+  std::vector<Showing> all;
+  const RaceEvidence& evidence = *round.evidence;
+  for (std::size_t i = 0; i < round.plays.size() && evidence.why_untestable().empty(); ++i) {
+    for (const RaceDifference& difference : evidence.differences(round.plays[i])) {
+      const Showing showing{&round, round.plays[i], round.lines[i], difference,
+                            evidence.is_confirmed(difference, evidence.plays()[round.plays[i]].senders)};
+      if (std::ranges::count(all, showing.finding(), &Showing::finding) == 0) all.push_back(showing);
+      if (difference.fact.aspect == RowFact::Aspect::kAdded && (showing.counts() || !difference.is_violation))
+        break;
+    }
+  }
+  if (std::ranges::any_of(all, &Showing::counts))
+    std::erase_if(all, [](const auto& each) { return !each.counts(); });
+  return all;
+}
+
+Value finding_value(const std::vector<Showing>& showings) {
+  // A held call names the statement, and repeats at will.
+  const auto held =
+      std::ranges::find_if(showings, [](const Showing& each) { return each.played().call.has_value(); });
+  const Showing& shown = held != showings.end() ? *held : showings.front();
+  Value::List rounds;
+  for (const Showing& each : showings) rounds.emplace_back(each.round->name);
+  std::string text = race_sentence(shown.played(), shown.difference);
+  if (!shown.is_confirmed) text += ". That did not repeat";
+  return Value::Map{{"code", shown.code()},
+                    {"text", text},
+                    {"round", shown.round->name},
+                    {"rounds", std::move(rounds)},
+                    {"line", static_cast<std::int64_t>(shown.line)},
+                    {"table", shown.difference.fact.table},
+                    {"play", JsonFields::write(shown.played())},
+                    {"right", JsonFields::value_of(
+                                  shown.round->evidence->plays()[shown.difference.sample].reading.change)}};
+}
+
+Value::List race_findings(const PlayedRaces& races) {
+  std::vector<std::vector<Showing>> findings;
+  for (const PlayedRound& round : races.rounds) {
+    for (Showing& showing : showings_of(round)) {
+      auto same = std::ranges::find(findings, showing.finding(),
+                                    [](const auto& each) { return each.front().finding(); });
+      (same == findings.end() ? findings.emplace_back() : *same).push_back(std::move(showing));
+    }
+  }
+  std::stable_partition(findings.begin(), findings.end(),
+                        [](const auto& each) { return each.front().counts(); });
+  Value::List values;
+  std::ranges::transform(findings, std::back_inserter(values), finding_value);
+  return values;
+}
+
+void name_unchecked(const std::string& request, const RaceEvidence& evidence, FindingBuilder& builder) {
+  const auto leave = [&](const std::set<std::string>& tables, std::string_view cause) {
+    if (tables.empty()) return;
+    builder.leave_unchecked("places",
+                            fmt::format("what `{}` does to {}, because {}", request,
+                                        terminal_text(fmt::to_string(fmt::join(tables, ", ")), 1000), cause));
+  };
+  std::set<std::string> caches;
+  std::size_t calls = 0;
+  for (const RacePlay& play : evidence.plays()) {
+    if (play.is_sample && play.senders != Senders::kNobody)
+      caches.insert(play.reading.caches.begin(), play.reading.caches.end());
+    if (play.is_sample) calls = std::max(calls, play.calls.size());
+  }
+  leave(evidence.uneven_tables(), "the number of rows varies also without a race");
+  leave(evidence.uneven_columns(), "the amount varies also without a race. A `check` can test it");
+  leave(caches, "that may be a cache. If it is data, name it in `footprint`");
+  if (calls == 0)
+    builder.leave_unchecked(
+        "calls-unheld",
+        fmt::format(
+            "races of `{}` that need a held call, because it made no call to a database in another component",
+            request));
+  if (calls >= kCallsListedMax)
+    builder.leave_unchecked("calls-unheld",
+                            fmt::format("the calls of `{}` after its first {}", request, kCallsListedMax));
+}
+
+/// Why the round says less than it should. Empty: it does not.
+std::string doubt_of(const PlayedRound& round) {
+  const std::vector<RacePlay>& plays = round.evidence->plays();
+  if (!round.evidence->why_untestable().empty()) return "the request cannot be tested";
+  std::string why;
+  for (const std::size_t index : round.plays) {
+    const RacePlay& play = plays[index];
+    if (!play.is_trial()) continue;
+    why = !play.problem.empty()                                       ? play.problem
+          : play.call && play.held == Duration()                      ? "the request did not make this call"
+          : play.acknowledged() == 0 && play.senders != Senders::kOne ? "both requests were refused"
+                                                                      : "";
+    if (why.empty()) break;
+  }
+  return why;
+}
+
+}  // namespace
+
+void judge_races(const RoundFacts& facts, Decision& decision) {
+  const PlayedRaces races(facts.history);
+  FindingBuilder builder(kRaces);
+  if (races.is_damaged) builder.give_up("the history has a play that this release cannot read");
+  std::map<std::string, std::string> left_out;
+  for (const auto& [request, evidence] : races.requests) {
+    for (const RacePlay& play : evidence.plays())
+      left_out.insert(play.reading.left_out.begin(), play.reading.left_out.end());
+    const std::string why = evidence.why_untestable();
+    const auto is_tested = [&, own = &evidence](const PlayedRound& round) {
+      return round.evidence == own && own->plays()[round.plays.front()].is_trial() && doubt_of(round).empty();
+    };
+    if (why.empty()) name_unchecked(request, evidence, builder);
+    if (!why.empty())
+      builder.leave_unchecked("request-untested", fmt::format("the races of `{}`, because {}", request, why));
+    const bool has_trials = std::ranges::any_of(evidence.plays(), &RacePlay::is_trial);
+    if (!why.empty() || (has_trials && std::ranges::none_of(races.rounds, is_tested)))
+      decision.vacuous.emplace_back(
+          "request-untested",
+          fmt::format("the request `{}` was not tested{}", request,
+                      why.empty() ? ", because no trial took effect" : ". The line `not checked` says why"));
+  }
+  for (const auto& [name, why] : left_out)
+    builder.leave_unchecked("stores", fmt::format("{}, because {}", terminal_text(name), why));
+  Value::List findings = race_findings(races);
+  std::int64_t violations = 0;
+  for (const Value& finding : findings) {
+    if (detail_text(finding, "code") == kDiffers) continue;
+    ++violations;
+    const auto line = static_cast<std::size_t>(detail_number(finding, "line"));
+    accuse(builder, detail_text(finding, "code"),
+           {{line, std::nullopt, "round: " + detail_text(finding, "round")}}, detail_text(finding, "text"));
+  }
+  builder.note("races", std::move(findings));
+  const auto trials = std::ranges::count_if(races.rounds, [](const PlayedRound& round) {
+    return round.evidence->plays()[round.plays.front()].is_trial() && doubt_of(round).empty();
+  });
+  builder.count("trials", trials);
+  if (trials == 0 && decision.vacuous.empty())
+    decision.vacuous.emplace_back("request-untested", "no trial was played");
+  const auto tested = std::ranges::count_if(
+      races.requests, [](const auto& each) { return each.second.why_untestable().empty(); });
+  Finding finding =
+      std::move(builder).finish(fmt::format("{} of {} left what the same requests leave in turn",
+                                            plural(trials, "trial"), plural(tested, "request")));
+  if (violations > 0)
+    finding.why = fmt::format("{} in {}", plural(violations, "finding"), plural(trials, "trial"));
+  if (trials > 0 || races.is_damaged) return decision.findings.push_back(std::move(finding));
+  decision.unchecked.insert(decision.unchecked.end(), finding.unchecked.begin(), finding.unchecked.end());
+}
+
+std::vector<report::RoundResult> race_rounds(const HistoryTable& history) {
+  const PlayedRaces races(history);
+  std::vector<report::RoundResult> rounds;
+  for (const PlayedRound& played : races.rounds) {
+    report::RoundResult round;
+    round.number = static_cast<std::uint32_t>(rounds.size() + 1);
+    round.name = round.fault = printable(played.name);
+    round.began = played.evidence->plays()[played.plays.front()].began;
+    round.healed = round.ended = history.time(played.lines.back());
+    round.why = doubt_of(played);
+    round.data_checked = round.why.empty();
+    round.outcome = round.why.empty() ? RoundOutcome::kPassed : RoundOutcome::kInconclusive;
+    for (const std::size_t index : played.plays) {
+      const RacePlay& play = played.evidence->plays()[index];
+      if (!play.is_trial() && played.evidence->plays()[played.plays.front()].is_trial()) continue;
+      round.requests += play.errors.size();
+      round.served += static_cast<std::uint64_t>(play.acknowledged());
+    }
+    if (!rounds.empty()) rounds.back().ended = round.began;
+    rounds.push_back(std::move(round));
+  }
+  return rounds;
+}
+
+std::vector<TimedAnomaly> time_races(const HistoryTable& history, bool are_violations) {
+  const PlayedRaces races(history);
+  std::vector<TimedAnomaly> all;
+  for (const PlayedRound& round : races.rounds) {
+    for (const Showing& showing : showings_of(round)) {
+      const Duration time = showing.played().began;
+      if (showing.counts() == are_violations) all.push_back({showing.code(), time, time});
+    }
+  }
+  return all;
+}
+
+}  // namespace ordeal::verdict
