@@ -40,7 +40,10 @@ std::optional<Op> KafkaWorkload::next(Rng& rng, ProcessId process) {
 void KafkaWorkload::completed(const Op& invoke, const Op& completion) {
   if (completion.type == OpType::kInfo) assigned_.erase(invoke.process);
   if (completion.type != OpType::kOk) return;
-  if (invoke.f == "assign" || invoke.f == "subscribe") return void(assigned_.insert(invoke.process));
+  if (invoke.f == "assign" || invoke.f == "subscribe") {
+    assigned_.insert(invoke.process);
+    return;
+  }
   for (const Value& step : *invoke.value.as_list()) {
     const Value::List& parts = *step.as_list();
     if (parts.front() == Value("send")) acknowledged_[parts[1]].insert(parts[2]);

@@ -46,7 +46,10 @@ int run_command(unsigned seconds, char** command) {
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t child = fork();
   if (child == 0) become_command(command);
-  if (child < 0) return std::perror("fork"), EXIT_FAILURE;
+  if (child < 0) {
+    std::perror("fork");
+    return EXIT_FAILURE;
+  }
   pollfd input{STDIN_FILENO, POLLIN, 0};
   do {
     int status = 0;

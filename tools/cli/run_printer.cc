@@ -141,7 +141,8 @@ void RunPrinter::note(campaign::NoteKind kind, const std::string& said) {
     case campaign::NoteKind::kCommand:
       return line().note(text);
     case campaign::NoteKind::kStep:
-      return is_verbose() ? line().note(text) : void();
+      if (is_verbose()) line().note(text);
+      return;
     case campaign::NoteKind::kCleanup:
       return line().note("note: " + text);
   }

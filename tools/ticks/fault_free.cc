@@ -155,7 +155,8 @@ class FaultFreePeriod {
     const env::PrintedOperations* own = clients_.own_operations.get();
     if (own != nullptr && own->finals.empty()) {
       const Op& ping = own->probe.value();
-      return void(serve({Verb::kInvoke, "", "", ping.f, 0, ping.key, ping.value}));
+      serve({Verb::kInvoke, "", "", ping.f, 0, ping.key, ping.value});
+      return;
     }
     const Duration begin = world_.now() + setup_.recovery;
     pass_until(begin, [] { return false; });

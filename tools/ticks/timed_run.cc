@@ -105,10 +105,15 @@ class TimedWorld {
   }
 
   void place(const Call& call) {
-    if (call.method == kMaelstromReady) return void(inputs_.emplace_back(CallReply{call.call, 200, ""}));
+    if (call.method == kMaelstromReady) {
+      inputs_.emplace_back(CallReply{call.call, 200, ""});
+      return;
+    }
     const Address to = call.endpoint.value() - 1;
-    if (machines_[to].is_down)
-      return void(inputs_.emplace_back(CallClosed{call.call, /*sent=*/false, "the node is down"}));
+    if (machines_[to].is_down) {
+      inputs_.emplace_back(CallClosed{call.call, /*sent=*/false, "the node is down"});
+      return;
+    }
     const auto id = static_cast<std::int64_t>(call.call.value());
     Value body = *parse_json(call.body);
     (*body.as_map())["msg_id"] = id;

@@ -75,7 +75,10 @@ void InvariantWatch::take(const ExaminerClients::Reply& reply, MonotonicTime now
   // An earlier round has waited for it in vain.
   const bool is_known = is_broken_ && !witness.empty() && !was_disturbed;
   const bool is_hopeless = !has_baseline_ && result.find("advice") != nullptr;
-  if (!holds && !is_late && !is_known && !is_hopeless) return void(rest_until_ = now + kCheckRest);
+  if (!holds && !is_late && !is_known && !is_hopeless) {
+    rest_until_ = now + kCheckRest;
+    return;
+  }
   if (!holds && was_disturbed) {
     witness.clear();
     error = "did not hold, but other requests were still open";

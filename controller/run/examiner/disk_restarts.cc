@@ -24,7 +24,10 @@ void DiskRestarts::recorded(const Op& event) {
   if (nodes_.had_faults() || event.type != OpType::kOk || old_keys_.size() >= kOldKeysMax ||
       kind_of(event) == "read")
     return;
-  if (!event.key.is_nil() || event.value.as_list() == nullptr) return void(old_keys_.insert(event.key));
+  if (!event.key.is_nil() || event.value.as_list() == nullptr) {
+    old_keys_.insert(event.key);
+    return;
+  }
   for (const Value& each : *event.value.as_list()) {
     if (const auto step = as_micro_op(each); step && step->f != "r") old_keys_.insert(*step->key);
   }

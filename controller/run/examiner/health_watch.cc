@@ -39,7 +39,10 @@ HealthWatch::HealthWatch(const Plan& plan, bool in_charge, Recorder& recorder, T
 bool HealthWatch::run_starting(MonotonicTime now, RunOutput& output) {
   if (!is_active_ || load_began_) return true;
   const Duration needed = !looping().empty() ? kSteadyAtStartWithin : aims_ ? kConnectedAfter : Duration();
-  if (open_ || !first_asked_ || asked_ < *first_asked_ + needed) return run_due(now, true, output), false;
+  if (open_ || !first_asked_ || asked_ < *first_asked_ + needed) {
+    run_due(now, true, output);
+    return false;
+  }
   looping_before_ = looping();
   for (const NodeId node : looping_before_)
     tally_.leave_unchecked(

@@ -31,7 +31,10 @@ void Quiescence::replied(const ExaminerClients::Reply& reply) {
 bool Quiescence::run_starting(Now now, RunOutput& output) {
   if (is_comparable_ || !has_own_workload(plan_) || !workload_.needs_final_reads()) return true;
   if (open_ > 0) return false;
-  if (sweeps_ < 2) return ask_all(now, output), false;
+  if (sweeps_ < 2) {
+    ask_all(now, output);
+    return false;
+  }
   is_comparable_ = std::exchange(answers_, {}).size() == 1;
   sweeps_ = 0;
   return true;
@@ -48,7 +51,8 @@ bool Quiescence::run_due(Now now, RunOutput& output) {
   if (sweeps_ == 2 || now.monotonic > *deadline_) return true;
   if (now.monotonic < rests_until_) return false;
   rests_until_ = now.monotonic + kSweepGap;
-  return ask_all(now, output), false;
+  ask_all(now, output);
+  return false;
 }
 
 }  // namespace ordeal

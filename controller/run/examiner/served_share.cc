@@ -72,13 +72,17 @@ void ServedShare::completed(const Op& invoke, const Op& completion, MonotonicTim
 bool ServedShare::run_due(Now now, RunOutput& output) {
   const MonotonicTime at = now.monotonic;
   const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
-  if (is_doubtful_ || workload_.follows_clients() || !examiner_watches_load(plan_)) return stop(), true;
+  if (is_doubtful_ || workload_.follows_clients() || !examiner_watches_load(plan_)) {
+    stop();
+    return true;
+  }
   if (std::ranges::any_of(nodes_.all(), is_excused)) {
     if (!trends_.empty())
       tally_.leave_unchecked(
           "served-share",
           "whether the same share of requests is served again, because a fault may have removed a node");
-    return stop(), true;
+    stop();
+    return true;
   }
   if (!began_) {
     began_ = at;
@@ -91,7 +95,8 @@ bool ServedShare::run_due(Now now, RunOutput& output) {
     // A request that hangs is a refusal, but only at its timeout.
     if (clients_.count_open(asked_) > 0 && at <= last_sent_ + examiner_timeout(plan_) + seconds(1))
       return false;
-    return stop(), true;
+    stop();
+    return true;
   }
   const auto& [service, trend] = *worst;
   if (trend.relapses > 0 && nodes_.starting_until(at)) began_ = at;
@@ -102,7 +107,8 @@ bool ServedShare::run_due(Now now, RunOutput& output) {
     is_doubtful_ = has_failed_ || (is_late && trend.succeeded_alone && refuses_many(trend.alone));
     if (is_late) record(service, trend, at, output);
     trends_.clear();
-    return stop(), true;
+    stop();
+    return true;
   }
   ask(service, trend, now, output);
   return false;

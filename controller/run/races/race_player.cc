@@ -100,7 +100,10 @@ bool RacePlayer::run_begin(RunOutput& output) {
   const Op& answer = replies.front().completion;
   RacePlay& play = order_.play;
   play.problem = answer.type == OpType::kOk ? detail_text(answer.value, "error") : answer.error;
-  if (!play.problem.empty()) return enter(Stage::kDone), true;
+  if (!play.problem.empty()) {
+    enter(Stage::kDone);
+    return true;
+  }
   before_ = answer.value.member("before");
   if (play.call || (order_.lists_calls && !cast_.stores.empty() && why_no_holds_.empty())) {
     MessageFault fault{.shape = play.timing == Timing::kLostReply ? "lose-reply" : "hold"};
@@ -110,7 +113,8 @@ bool RacePlayer::run_begin(RunOutput& output) {
                output);
     is_injected_ = true;
   }
-  return enter(Stage::kInject), true;
+  enter(Stage::kInject);
+  return true;
 }
 
 bool RacePlayer::run_inject(Now now, RunOutput& output) {
@@ -121,12 +125,13 @@ bool RacePlayer::run_inject(Now now, RunOutput& output) {
     is_injected_ = false;
   } else if (is_injected_ && answer_->outcome != EnvironmentOutcome::kVerified) {
     order_.play.problem = "its calls could not be held: " + answer_->reason;
-    return enter(Stage::kEnd), true;
+    enter(Stage::kEnd);
+    return true;
   }
   send_next(now, output);
   if (order_.play.timing == Timing::kAtOnce) send_next(now, output);
-  return enter(order_.play.call && order_.play.senders != Senders::kOne ? Stage::kFirst : Stage::kSecond),
-         true;
+  enter(order_.play.call && order_.play.senders != Senders::kOne ? Stage::kFirst : Stage::kSecond);
+  return true;
 }
 
 bool RacePlayer::run_first(Now now, RunOutput& output) {
@@ -134,11 +139,16 @@ bool RacePlayer::run_first(Now now, RunOutput& output) {
   if (has_met_call(answer_.value().measured, order_.play)) {
     held_since_ = now.monotonic;
     if (order_.play.timing == Timing::kHeld) send_next(now, output);
-    return enter(Stage::kHold), true;
+    enter(Stage::kHold);
+    return true;
   }
-  if (!has_rested(now.monotonic)) return ask_agents(ProbeFault{fault_}, output), false;
+  if (!has_rested(now.monotonic)) {
+    ask_agents(ProbeFault{fault_}, output);
+    return false;
+  }
   remove_fault(output);
-  return enter(Stage::kRelease), true;
+  enter(Stage::kRelease);
+  return true;
 }
 
 /// The second request may wait for a lock of the first, or for the only thread of its server.
@@ -148,38 +158,50 @@ bool RacePlayer::run_hold(MonotonicTime now, RunOutput& output) {
   order_.play.held = now - held_since_;
   order_.play.second_waited = sent_ == 2 && !has_second_ended_;
   remove_fault(output);
-  return enter(Stage::kRelease), true;
+  enter(Stage::kRelease);
+  return true;
 }
 
 bool RacePlayer::run_release(MonotonicTime now) {
   if (asked_) return false;
   last_end_ = std::max(last_end_, now);
-  return enter(Stage::kSecond), true;
+  enter(Stage::kSecond);
+  return true;
 }
 
 bool RacePlayer::run_end(MonotonicTime now, RunOutput& output) {
   if (asked_ || !has_rested(now)) return false;
-  if (is_injected_) return remove_fault(output), false;
+  if (is_injected_) {
+    remove_fault(output);
+    return false;
+  }
   next_read_ = now;
-  return enter(order_.play.problem.empty() ? Stage::kRead : Stage::kDone), true;
+  enter(order_.play.problem.empty() ? Stage::kRead : Stage::kDone);
+  return true;
 }
 
 bool RacePlayer::run_read(Now now, RunOutput& output) {
   RacePlay& play = order_.play;
   for (const auto& [request, answer] : reads_.take_replies()) {
     play.problem = answer.type == OpType::kOk ? detail_text(answer.value, "error") : answer.error;
-    if (!play.problem.empty()) return enter(Stage::kDone), true;
+    if (!play.problem.empty()) {
+      enter(Stage::kDone);
+      return true;
+    }
     ChangeReading reading = JsonFields::member<ChangeReading>(*answer.value.as_map(), "reading");
     if (!still_since_ || !schedule_.are_alike(reading.change, play.reading.change)) {
       play.settled = still_since_ ? request.sent - last_end_ : Duration();
       still_since_ = request.sent;
     }
     play.reading = std::move(reading);
-    if (schedule_.expects(play) || request.sent >= *still_since_ + order_.still)
-      return enter(Stage::kDone), true;
+    if (schedule_.expects(play) || request.sent >= *still_since_ + order_.still) {
+      enter(Stage::kDone);
+      return true;
+    }
     if (request.sent >= last_end_ + order_.rest + plan_.expect_recovery) {
       play.settled = Duration();  // What never stands still is not the request's work.
-      return enter(Stage::kDone), true;
+      enter(Stage::kDone);
+      return true;
     }
     next_read_ = now.monotonic + kReadChangeRest;
   }
@@ -202,7 +224,8 @@ bool RacePlayer::run_stage(Now now, RunOutput& output) {
     case Stage::kSecond:
       if (!has_rested(now.monotonic)) return false;
       send_next(now, output);
-      return enter(Stage::kEnd), true;
+      enter(Stage::kEnd);
+      return true;
     case Stage::kEnd:
       return run_end(now.monotonic, output);
     case Stage::kRead:

@@ -69,10 +69,16 @@ Status Databases::add_source(const Database& database, bool is_required, const S
                std::filesystem::path(database.name).filename();
   };
   if (is_ignored(settings, name)) return {};
-  if (std::ranges::any_of(sources_, is_same_file)) return sources_.push_back({database, {}}), Status();
+  if (std::ranges::any_of(sources_, is_same_file)) {
+    sources_.push_back({database, {}});
+    return {};
+  }
   if (database.bytes > kDatabaseBytesMax) return too_large(name, database.bytes, name);
   Result<std::vector<Table>> tables = database.reader->list_tables(database);
-  if (tables.ok()) return sources_.push_back({database, *std::move(tables), is_required}), Status();
+  if (tables.ok()) {
+    sources_.push_back({database, *std::move(tables), is_required});
+    return {};
+  }
   // Many images hold some file of SQLite that has nothing to do with the writes.
   if (is_required && (database.inode.empty() || tables.error().code != ErrorCode::kNotFound))
     return unreadable(name, tables.error());
@@ -84,7 +90,10 @@ Status Databases::survey_container(const Container& container, const Settings& s
   Result<Sighting> sighting = shell_.look_at(container);
   if (!sighting.ok() && sighting.error().code != ErrorCode::kNotFound)
     return unreadable(container.component, sighting.error());
-  if (!sighting.ok()) return unread_[container.component] = "its image has no shell", Status();
+  if (!sighting.ok()) {
+    unread_[container.component] = "its image has no shell";
+    return {};
+  }
   const auto is_usual = [&](const std::string& port, const Reader* except) {
     return std::ranges::any_of(
         readers_, [&](const auto& each) { return each.get() != except && each->traits().port == port; });

@@ -162,7 +162,8 @@ void add_read_output(std::string_view output, Dump& dump) {
       if (member.as_list() == nullptr) rest[name] = member;
       for (const Value& item : detail_list(*whole, name)) add(terminal_text(name), item);
     }
-    return rest.empty() ? void() : add(kReadPlace, rest);
+    if (!rest.empty()) add(kReadPlace, rest);
+    return;
   }
   for (const std::string_view line : split_at(output, "\r\n")) {
     if (const Result<Value> json = line.starts_with('{') ? parse_json(line) : Error(); json.ok()) {

@@ -184,8 +184,11 @@ void judge_commands(const RoundFacts& facts, Decision& decision) {
   judge_setup_and_read(facts, decision);
   const bool writes = counts_marks(facts.plan);
   const Footprints footprints = follow_footprints(facts.history);
-  if (std::optional<VacuousReason> doubt = writes ? doubt_footprints(facts, footprints) : doubt_tests(facts))
-    return void(decision.vacuous.insert(decision.vacuous.begin(), *std::move(doubt)));
+  std::optional<VacuousReason> doubt = writes ? doubt_footprints(facts, footprints) : doubt_tests(facts);
+  if (doubt) {
+    decision.vacuous.insert(decision.vacuous.begin(), *std::move(doubt));
+    return;
+  }
   decision.findings.push_back(writes ? judge_footprints(facts, footprints) : judge_tests(facts));
   judge_background_work(facts, footprints, decision);
   doubt_error_replies(facts, footprints, decision);

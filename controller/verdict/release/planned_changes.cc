@@ -143,8 +143,10 @@ class ChangeJudge {
     if (measured.outcome != "ended") judge_end(change, causes, what);
     if (measured.outcome == "ended" && measured.no_workload) {
       const std::string why = "the upgrade changed no workload. Check the names of its values";
-      if (!measured.hooks && !causes.measured().jobs)
-        return void(decision_.vacuous.emplace_back("change-unfinished", why));
+      if (!measured.hooks && !causes.measured().jobs) {
+        decision_.vacuous.emplace_back("change-unfinished", why);
+        return;
+      }
       decision_.unchecked.push_back({"change-requests", "the replacement of pods, because " + why});
     }
     if (const Duration away = milliseconds(measured.away_ms); away > Duration())
@@ -260,8 +262,10 @@ class ChangeJudge {
           {"change-end", "whether its operator moves a pod off a drained machine, since " + text});
     // A budget blocks by its numbers, and the API server rejects by its rules, whatever else goes on.
     const bool is_certain = is_blocked || is_rejected;
-    if (!is_certain && (outcome != "stuck" || meets_other_fault(change.asked, change.to(end_))))
-      return void(decision_.vacuous.emplace_back("change-unfinished", text));
+    if (!is_certain && (outcome != "stuck" || meets_other_fault(change.asked, change.to(end_)))) {
+      decision_.vacuous.emplace_back("change-unfinished", text);
+      return;
+    }
     if (!is_certain && stalls_.disturb(change.asked, change.to(end_))) return excuse(change, text);
     Witness witness;
     witness.anomaly = is_blocked ? "eviction-blocked" : is_rejected ? "release-rejected" : "change-stuck";

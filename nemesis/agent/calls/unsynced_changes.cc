@@ -214,7 +214,10 @@ void UnsyncedChanges::before(const FileCall& call) {
   finish_durable_writes(&call);
   if (call.kind == FileCallKind::kQueue) is_blind_ = true;
   if (call.kind == FileCallKind::kMap) before_map(call);
-  if (!has_begun_) return call.kind == FileCallKind::kUnlink ? before_unlink(call) : void();
+  if (!has_begun_) {
+    if (call.kind == FileCallKind::kUnlink) before_unlink(call);
+    return;
+  }
   switch (call.kind) {
     case FileCallKind::kWrite:
       return before_write(call);
@@ -233,7 +236,10 @@ void UnsyncedChanges::before(const FileCall& call) {
         sync({status_of(data_.open(".", O_PATH)).st_dev, inode}, range);
       return;
     case FileCallKind::kOpen:
-      if (call.file) return (call.open_flags & O_TRUNC) != 0 ? before_resize(call) : void();
+      if (call.file) {
+        if ((call.open_flags & O_TRUNC) != 0) before_resize(call);
+        return;
+      }
       [[fallthrough]];
     case FileCallKind::kLink:
     case FileCallKind::kSymlink:
@@ -241,7 +247,8 @@ void UnsyncedChanges::before(const FileCall& call) {
     case FileCallKind::kUnlink:
       if (call.path.empty() || call.path == ".") return;
       names_.before_change({call.path});
-      return call.kind == FileCallKind::kUnlink ? before_unlink(call) : void();
+      if (call.kind == FileCallKind::kUnlink) before_unlink(call);
+      return;
     default:
       return;
   }

@@ -115,7 +115,10 @@ class Reference {
       if (dirty && txns_[w].outcome == OpType::kOk) shown_["dirty-update"].insert(w);
       dirty = aborted(w) || (dirty && txns_[w].outcome != OpType::kOk);
     }
-    if (!sound) return void(unsound_.emplace(t, i));
+    if (!sound) {
+      unsound_.emplace(t, i);
+      return;
+    }
     if (list.size() <= order_of(key).size()) return;
     longest_[key] = list;
     longest_reader_[key] = t;

@@ -435,9 +435,9 @@ class ComposeCopy final : public Cluster {
         if (Status advanced = advance(member); !advanced.ok()) return advanced.error();
       }
       poll();
-      std::erase_if(deaths_, [&](const Death& death) {
-        return death.replica && (ended.emplace(death.node, death.reason), true);
-      });
+      for (const Death& death : deaths_)
+        if (death.replica) ended.emplace(death.node, death.reason);
+      std::erase_if(deaths_, [](const Death& death) { return death.replica.has_value(); });
       if (!deaths_.empty() || interrupts() > 0) return check_alive().error();
       if (Status fit = tell_delays(start); !fit.ok()) return fit.error();
       keep_agents_alive();

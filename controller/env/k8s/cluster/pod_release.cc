@@ -99,8 +99,10 @@ bool PodCluster::note_kubelet_end(const Member& member, const Pod& pod, const st
   const Container& ended = pod.container(container);
   const std::string words = ended.probed ? why_stopped(api_, pod, container) : "";
   const bool by_probe = words.find(" probe") != std::string::npos;
-  if (!by_probe && ended.end_reason == "OOMKilled" && !ended.memory_limit.empty())
-    return note_memory_end(member, pod, container), true;
+  if (!by_probe && ended.end_reason == "OOMKilled" && !ended.memory_limit.empty()) {
+    note_memory_end(member, pod, container);
+    return true;
+  }
   // A machine that runs out of memory or evicts the pod says nothing about the release.
   if (!by_probe && (ended.end_reason == "OOMKilled" || pod.failed || pod.disrupted)) return false;
   // The kubelet may have dropped its event, but nobody else stops our supervisor.
@@ -110,7 +112,10 @@ bool PodCluster::note_kubelet_end(const Member& member, const Pod& pod, const st
     return false;
   const Duration lead = ended.patience + seconds(pod.grace_seconds);
   // The kubelet would have given a new container its startup probe, but the supervisor's restart got none.
-  if (is_supervised && member.restarted > os::monotonic_now() - lead) return ++restarts_[member.node], true;
+  if (is_supervised && member.restarted > os::monotonic_now() - lead) {
+    ++restarts_[member.node];
+    return true;
+  }
   const std::string how =
       fmt::format("its {} probe (container {} of pod {})",
                   words.find("startup") == std::string::npos ? "liveness" : "startup", container, pod.name);

@@ -160,7 +160,10 @@ std::vector<ServiceRequest> ServiceLoad::poll(bool is_wanted) {
 
 void ServiceLoad::take_answer(const HttpAnswer& answer, bool went) {
   asked_.reset();
-  if (!answer.answered) return void(problem_ = "their pod was lost");
+  if (!answer.answered) {
+    problem_ = "their pod was lost";
+    return;
+  }
   const json::value said = read_json(answer.body);
   const MonotonicTime origin = os::monotonic_now() - milliseconds(number_at(said, "/now_ms"));
   origin_ = std::min(origin, origin_.value_or(origin));
