@@ -175,6 +175,38 @@ class Cache(Repository):
             self.git("checkout", name)
 
 
+class PlainReturns(Repository):
+    def land_statements(self, statements: list[str]) -> None:
+        """They need not compile, because clang-tidy leaves out a file that is not part of the change."""
+        self.land({"lib/a.cc": "".join(f"{statement}\n" for statement in statements)})
+
+    def test_every_spelling_of_a_hidden_statement_fails(self) -> None:
+        statements = ["return f(), Status();", "if (a) return ++count, true;", "return a = b, c;",
+                      "co_return f(), 1;", "return (f(), 1);", "return a ? (f(), 1) : 2;",
+                      "return a ? f(), 1 : 2;", "return g((f(), 1));", "return a < b, c > d;",
+                      "return out << a, true;", "return p->f<A, B>(), 1'000;", "return f(';'), '\\'';",
+                      "return [] { f(); }(), 1;", "return g([] { return f(), 1; });",
+                      "return void(f());", "return (void)f();", "return static_cast<void>(f());",
+                      "return a ? f() : void();", "return f(),  // why;\n    1;"]
+        self.land_statements(statements)
+        self.fails(*(f"a.cc:{line + 1}: this return hides" for line in range(len(statements))))
+
+    def test_commas_that_separate_pass(self) -> None:
+        self.land_statements(["return f(a, b);", "return {a, b};", "return Pair{a, {b, c}};",
+                              "return Map<A, List<Pair<B, C>>>();", "return std::is_same_v<A, B> && a > b;",
+                              "return (*f)(a, b);", "return f[0](a, b);", "return (f(a, b) + 1) >> 2;",
+                              "return [a, b](int c, int d) -> void { int e, f; };", "return (f(a), ...);",
+                              "return []<class A, class B>(A a, B b) {};", "return Function<void(A, B)>();",
+                              "return static_cast<void*>(p);", "return (void*)p;", "return ',';",
+                              'return "a, \\", b";', 'return R"x(a)", b)x";', "return a /* b, c */;",
+                              "// return a, b;", "return; f(), g();"])
+        self.assertIn("plain returns: checked 1 files: clean", self.passes())
+
+    def test_an_exempt_file_passes(self) -> None:
+        self.commit({"lib/old.cc": "int old() { return old(), 1; }\n"})
+        self.passes()
+
+
 class JavaScript(Repository):
     def test_a_type_error_fails_unless_the_script_is_exempt(self) -> None:
         script = "/** @param {Run} run */\nfunction last(run) {\n  return run.%s;\n}\nlast({ steps: %s });\n"
