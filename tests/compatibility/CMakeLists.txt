@@ -17,7 +17,7 @@ if(ORDEAL_ROCKSDB)
     set_tests_properties(compatibility_${name}_test PROPERTIES
       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL ${alone})
   endforeach()
-  foreach(name results metrics search lab f5a45a16 ba5029ff)
+  foreach(name results metrics search lab f5a45a16 ba5029ff 8e21304e)
     ordeal_add_test(NAME compatibility_${name}_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(compatibility_${name}_test PROPERTIES
       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)

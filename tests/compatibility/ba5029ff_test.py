@@ -5,7 +5,7 @@ import subprocess
 from xml.etree import ElementTree
 
 import test_main
-from release import ORDEAL, RELEASE_BA5029FF, read_json, rows
+from release import ORDEAL, RELEASE_0_5, RELEASE_BA5029FF, read_json, rows
 from results_test import BAD_ARGUMENTS, Compared, plain_values
 
 
@@ -109,6 +109,10 @@ class Export(Reported):
         old, new = (root / "store/forgetful/latest/shrunk" for root in (self.release, self.folder))
         self.assertEqual(len(list(new.glob("runs/*"))), len(list(old.glob("runs/*"))))
         self.assert_values_kept(read_json(old / "result.json"), read_json(new / "result.json"))
+
+
+class ExportOf05(Export):
+    release = RELEASE_0_5
 
 
 class Guest(Reported):

@@ -1,4 +1,4 @@
-"""What the tests of 0.3 and 0.4 share.
+"""What the tests of the releases share.
 
 The environment variable ORDEAL is the path of the program under test.
 """
@@ -17,6 +17,7 @@ RELEASE = pathlib.Path(__file__).resolve().parent / "0.3"
 RELEASE_0_4 = RELEASE.with_name("0.4")
 RELEASE_F5A45A16 = RELEASE_0_4 / "f5a45a16"
 RELEASE_BA5029FF = RELEASE_0_4 / "ba5029ff"
+RELEASE_0_5 = RELEASE.with_name("0.5")
 ORDEAL = pathlib.Path(os.environ["ORDEAL"]).absolute()
 # Use this interpreter, because python3 on PATH may be a slow wrapper.
 ENVIRONMENT = {**os.environ, "PATH": os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]}

@@ -1,10 +1,10 @@
-"""The folder of a search that 0.4 made can be continued and served, and its problem can be repeated."""
+"""The folder of a search that a release made can be continued and served, and its problem can be repeated."""
 import shutil
 import signal
 import subprocess
 
 import test_main
-from release import ENVIRONMENT, ORDEAL, RELEASE_0_4, RELEASE_BA5029FF, RELEASE_F5A45A16
+from release import ENVIRONMENT, ORDEAL, RELEASE_0_4, RELEASE_0_5, RELEASE_BA5029FF, RELEASE_F5A45A16
 from results_test import Compared
 
 COMMAND = "search", "--system", "notebook", "--rate", "20", "--seed", "1", "--store", "searched"
@@ -58,6 +58,11 @@ class SearchWithTrials(Searched):
 class SearchOfBa5029ff(SearchWithTrials):
     release = RELEASE_BA5029FF
     plan_count = 1
+
+
+class SearchOf05(SearchWithTrials):
+    release = RELEASE_0_5
+    plan_count = 2
 
 
 class Search(Searched):

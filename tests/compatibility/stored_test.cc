@@ -112,6 +112,16 @@ constexpr NodeFixture kTendermint{"0.4/node/tendermint", "tendermint", false,
                                   "0.4/node/tendermint-keys.yaml"};
 constexpr NodeFixture kSharded{"0.4/node/sharded", "sharded"};
 constexpr NodeFixture kQuorum{"0.4/node/quorum", "quorum", false, nullptr, true};
+constexpr NodeFixture kRaft05{"0.5/node/raft", "raft", true};
+constexpr NodeFixture kMultiPaxos05{"0.5/node/multipaxos", "multipaxos", true};
+constexpr NodeFixture kCrdt05{"0.5/node/crdt", "crdt"};
+constexpr NodeFixture kRedlock05{"0.5/node/redlock", "redlock"};
+constexpr NodeFixture kSingleCopy05{"0.5/node/single-copy", "single-copy"};
+constexpr NodeFixture kService05{"0.5/node/service", "service"};
+constexpr NodeFixture kTendermint05{"0.5/node/tendermint", "tendermint", false,
+                                    "0.5/node/tendermint-keys.yaml"};
+constexpr NodeFixture kSharded05{"0.5/node/sharded", "sharded"};
+constexpr NodeFixture kQuorum05{"0.5/node/quorum", "quorum", false, nullptr, true};
 
 class StoredNode : public ::testing::TestWithParam<NodeFixture> {
  protected:
@@ -175,7 +185,9 @@ TEST_P(StoredNode, HasItsKeys) {
 
 INSTANTIATE_TEST_SUITE_P(Compatibility, StoredNode,
                          ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kCrdt, kRedlock, kSingleCopy,
-                                           kTendermint, kSharded, kQuorum),
+                                           kTendermint, kSharded, kQuorum, kRaft05, kMultiPaxos05, kCrdt05,
+                                           kRedlock05, kSingleCopy05, kService05, kTendermint05, kSharded05,
+                                           kQuorum05),
                          NameByPath());
 
 using StoredSessions = StoredNode;
@@ -193,7 +205,8 @@ TEST_P(StoredSessions, AreKnown) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Compatibility, StoredSessions,
-                         ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kSingleCopy, kTendermint),
+                         ::testing::Values(kFirstRaft, kRaft, kMultiPaxos, kSingleCopy, kTendermint, kRaft05,
+                                           kMultiPaxos05, kSingleCopy05, kService05, kTendermint05),
                          NameByPath());
 
 constexpr const char* kCommitted = R"("committed":true)";
@@ -232,7 +245,8 @@ TEST_P(NodeApi, HasEveryRoute) {
 
 INSTANTIATE_TEST_SUITE_P(Compatibility, NodeApi,
                          ::testing::Values(kRaft, kMultiPaxos, kCrdt, kRedlock, kSingleCopy, kTendermint,
-                                           kSharded),
+                                           kSharded, kRaft05, kMultiPaxos05, kCrdt05, kRedlock05,
+                                           kSingleCopy05, kService05, kTendermint05, kSharded05),
                          NameByPath());
 
 using StoredLocks = StoredNode;
@@ -250,19 +264,19 @@ TEST_P(StoredLocks, KeepOwnersCountersAndFences) {
   EXPECT_THAT(step(R"("op": "raise", "key": "fence", "value": "10")"), HasSubstr(kCommitted));
 }
 
-INSTANTIATE_TEST_SUITE_P(Compatibility, StoredLocks, ::testing::Values(kRedlock), NameByPath());
+INSTANTIATE_TEST_SUITE_P(Compatibility, StoredLocks, ::testing::Values(kRedlock, kRedlock05), NameByPath());
 
 using StoredReplica = StoredNode;
 
 TEST_P(StoredReplica, AcceptsTheTokenThatItGave) {
-  const host::HttpReply reply = ask("POST", "/v1/txn", read_file(fixture("0.2/node/crdt-request.json")));
+  const host::HttpReply reply = ask("POST", "/v1/txn", read_file(fixture(GetParam().path) + "-request.json"));
   EXPECT_THAT(reply.body, AllOf(HasSubstr(R"("value":"second")"), HasSubstr(R"("token":)")));
   const std::string status = ask("GET", "/v1/status").body;
   for (const std::string member : {"digest", "updates", "entries_live", "entries_held"})
     EXPECT_THAT(status, HasSubstr('"' + member + "\":"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Compatibility, StoredReplica, ::testing::Values(kCrdt), NameByPath());
+INSTANTIATE_TEST_SUITE_P(Compatibility, StoredReplica, ::testing::Values(kCrdt, kCrdt05), NameByPath());
 
 }  // namespace
 }  // namespace ordeal::test

@@ -103,8 +103,8 @@ class StoredRuns(Case):
         self.assertGreater(len(runs), 15)
         cells = row(self.comparison("compare", *runs), "properties", "guarantees")["cells"]
         for run, cell in zip(runs, cells, strict=True):
-            # These two lack fencing and read locally, so their plans exceed the guarantees.
-            is_excused = run.parent.name in ("lock", "many-simulated")
+            # These lack fencing or read locally, so their plans exceed the guarantees.
+            is_excused = run.parent.name in ("lock", "redlock-unfenced", "many-simulated")
             stored = json.loads((run / "verdict.json").read_text())["verdict"]
             self.assertEqual(cell["verdict"], "valid" if is_excused else stored, run)
 

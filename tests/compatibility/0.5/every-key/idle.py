@@ -1,0 +1,1 @@
+"""Stands for each program of this system, which is only loaded and never runs."""

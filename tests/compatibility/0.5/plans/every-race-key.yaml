@@ -1,0 +1,5 @@
+version: 1
+name: every-race-key
+system: {folder: ../shop}
+workload: {name: races}
+races: {only: ["sign-up *", "close *"], skip: ["* lose-reply *"]}

@@ -1,0 +1,28 @@
+version: 1
+name: "problem-1"
+nodes: 1
+time_limit: 40s
+stop_at_violation: true
+system:
+  folder: "../../../../../notebook"
+workload:
+  name: set
+  keys: 4
+  elements_per_key: 256
+load:
+  mode: closed
+  concurrency: 2
+  rate: 20
+client:
+  operation_timeout: 1s
+  attempt_timeout: 400ms
+  retry: false
+  sticky: true
+  tokens: true
+faults:
+  repeat: 2
+  events:
+    - {round: 1, at: 0s, for: 2500ms, fault: disk, shape: full, target: "n1"}
+node: {}
+plants: []
+expect: {operations: 10, faults: 1, recovery: 15s}
