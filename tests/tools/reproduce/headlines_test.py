@@ -24,6 +24,7 @@ NAMES = {
     "internal": ["internal inconsistency", "own write missed", "non-repeatable read"],
     "recovery-too-long": ["no recovery"], "crashed": ["crash"], "forbidden-line": ["forbidden log line"],
     "harm": ["lost update"], "not-drained": ["drain violation"], "unhealthy": ["health violation"],
+    "duplicated": ["duplicate"],
 }
 # Linearizability has one code, so the name goes by the operation whose answer is wrong.
 OF_READS = ["stale read", "lost write", "dirty read", "thin-air read", "duplicate write"]
