@@ -11,7 +11,7 @@ import test_main
 from shop import FAULTS_ON_DB, NO_FAULTS, ORDEAL, ROOT, LongShop, Shop, shell, wait_for
 
 RUN_LABEL = "--filter=label=ordeal.run"
-RELEASED = ROOT / "tests/compatibility/0.4/f5a45a16"
+RELEASED = ROOT / "tests/stored/0.4/f5a45a16"
 SERVE = "echo ok > /tmp/live; httpd -f -p 8080 -h /tmp"
 LIMITS = ("cpu.max memory.max memory.swap.max pids.max cpu/cpu.cfs_*_us pids/pids.max "
           "memory/memory.limit_in_bytes memory/memory.memsw.limit_in_bytes")  # of cgroup v2 and v1

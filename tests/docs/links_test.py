@@ -85,7 +85,7 @@ def all_broken_links(pages, root):
 class Links(unittest.TestCase):
     def test_all_links_have_a_target(self):
         # The files of a release never change, so their links cannot be repaired.
-        pages = [page for page in markdown_files() if "tests/compatibility/0." not in str(page)]
+        pages = [page for page in markdown_files() if "tests/stored/0." not in str(page)]
         self.assertIn(ROOT / "README.md", pages)
         if broken := all_broken_links(pages, ROOT):
             self.fail("broken links:\n" + "\n".join(broken))

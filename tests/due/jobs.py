@@ -35,7 +35,8 @@ SHARDS = {"chart_long_test": 7, "compose_long_test": 6, "disks_docker_test": 4, 
 MINUTES_OF_TEST = {"chart_long_test": 15, "claim_programs_test": 25, "lessons_class_test": 15,
                    "real_applications_test": 20}
 # A test's folder mirrors the folder that it tests. These test others too.
-FOLDERS_OF_TESTS = {"compatibility": ["controller"], "tools/experiments": ["claims"],
+FOLDERS_OF_TESTS = {"stored": ["controller", "tools"], "controller/results": ["tests/stored"],
+                    "tools/experiments": ["claims"],
                     "tools/learn": ["lessons"], "controller/sim": ["node", "plans"],
                     "controller/systems": ["systems"], "controller/verdict": VERDICT,
                     "maelstrom": ["controller/maelstrom"], "package": ["run", "test", *PACKAGING]}

@@ -1,4 +1,4 @@
-# These need the programs that compatibility_test depends on.
+# These need the programs that stored_node_test depends on.
 # Each runs three cases at a time by itself.
 if(ORDEAL_ROCKSDB)
   ordeal_add_test(NAME tester_sample_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tester_test.py --sample)

@@ -32,6 +32,18 @@ TEST(Plans, EveryShippedPlanIsAccepted) {
   EXPECT_GE(plans, 1);
 }
 
+TEST(Plans, EveryKeyIsAccepted) {
+  int plans = 0;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(
+           std::filesystem::path(ORDEAL_SOURCE_DIR) / "tests/controller/plan/every_key")) {
+    if (entry.path().extension() != ".yaml") continue;
+    ++plans;
+    const auto plan = parse_plan(read(entry.path()), entry.path().string());
+    EXPECT_TRUE(plan.ok()) << (plan.ok() ? "" : plan.error().message);
+  }
+  EXPECT_GE(plans, 27);
+}
+
 TEST(Plans, DefaultYamlIsTheDefaultPlan) {
   const auto plan =
       parse_plan(read(std::filesystem::path(ORDEAL_SOURCE_DIR) / "plans/default.yaml"), "default.yaml");

@@ -359,7 +359,7 @@ class Maelstrom(Case):
         self.assertEqual([node["lines"][-1] for node in nodes if node["role"] == "down"], ["giving up"])
 
     def test_run_of_an_earlier_release(self):
-        old = shutil.copytree(HERE.parents[1] / "compatibility/0.3/store/flood/20261226T180346Z",
+        old = shutil.copytree(HERE.parents[1] / "stored/0.3/store/flood/20261226T180346Z",
                               folder / "old")
         ordeal("player old", 0)
         self.assertIn("Violation", visit((old / "player.html").as_uri() + "#violation")["story"])

@@ -18,6 +18,10 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   set_tests_properties(systems_commands_test systems_commands_long_test PROPERTIES
                        ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
   set_tests_properties(systems_commands_long_test PROPERTIES LABELS long)
+  ordeal_add_test(NAME systems_every_key_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/every_key_test.py)
+  # It starts five clusters at a time, so it runs alone.
+  set_tests_properties(systems_every_key_test PROPERTIES
+                       ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL TRUE)
   ordeal_add_test(NAME findings_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings.py --runs 1 --no-cures
                                              $<TARGET_FILE:ordeal> etcd-stale-read mariadb-lost-update)
   set_tests_properties(findings_test PROPERTIES LABELS integration TIMEOUT 600)

@@ -49,3 +49,6 @@ if(ORDEAL_ROCKSDB)
   ordeal_add_test(NAME help_run_test COMMAND ${help_test} ExamplesOfRun)
   set_tests_properties(help_run_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
 endif()
+
+ordeal_add_test(NAME hidden_commands_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hidden_commands_test.py)
+set_tests_properties(hidden_commands_test PROPERTIES ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS sim TIMEOUT 120)

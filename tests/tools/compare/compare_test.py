@@ -13,7 +13,7 @@ import test_main
 
 ROOT = Path(__file__).resolve().parents[3]
 ORDEAL = Path(os.environ["ORDEAL"]).absolute()
-RELEASED = ROOT / "tests/compatibility/0.4/ba5029ff/store"
+RELEASED = ROOT / "tests/stored/0.4/ba5029ff/store"
 REFUSED = 254
 ISOLATE = "at: 1s, for: 3s, fault: partition, shape: isolate-one, target: leader"
 
@@ -98,7 +98,7 @@ class Rounds(Case):
 
 class StoredRuns(Case):
     def test_every_released_run_keeps_its_verdict(self) -> None:
-        plans = (ROOT / "tests/compatibility").glob("**/store/*/2*/plan.executed.yaml")
+        plans = (ROOT / "tests/stored").glob("**/store/*/2*/plan.executed.yaml")
         runs = sorted(plan.parent for plan in plans)
         self.assertGreater(len(runs), 15)
         cells = row(self.comparison("compare", *runs), "properties", "guarantees")["cells"]

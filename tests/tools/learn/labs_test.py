@@ -16,7 +16,8 @@ import test_main
 from lab_variants import LATE_SYNC, RIGHT
 
 LESSONS = Path(__file__).resolve().parents[3] / "lessons"
-RELEASED = LESSONS.parent / "tests/compatibility/0.4/lessons"
+# These solutions use a library without virtual time, so Ordeal runs them in real time.
+IN_REAL_TIME = Path(__file__).resolve().parent / "real_time"
 LABS = range(11, 19)
 
 
@@ -51,7 +52,7 @@ class LabTest(unittest.TestCase):
         out = self.learn(folder, "grade", "..", "--only", lab)
         self.assertRegex(out, r"\): (\d0) of \1 points")
         self.assertEqual(sorted(folder.iterdir()), before)
-        self.assertEqual("The search was skipped" in out, lessons == RELEASED, out)
+        self.assertEqual("The search was skipped" in out, lessons == IN_REAL_TIME, out)
         return out
 
     def assert_player(self, out):
@@ -77,9 +78,9 @@ class Sample(LabTest):
     def test_solutions_pass(self):
         self.side_by_side(2, [(self.passes, lab, "Ada") for lab in (11, 13, 17)])
 
-    def test_a_released_solution_runs_in_real_time_and_with_the_new_library_in_virtual_time(self):
-        self.passes(12, "Ada", None, RELEASED)
-        folder = self.solve(15, "Ada", [], RELEASED)
+    def test_a_solution_runs_in_real_time_and_with_the_shipped_library_in_virtual_time(self):
+        self.passes(12, "Ada", None, IN_REAL_TIME)
+        folder = self.solve(15, "Ada", [], IN_REAL_TIME)
         shutil.copy(LESSONS / "node.py", folder)
         self.assertIn("steps are valid", self.learn(folder, "check"))
 
@@ -111,7 +112,7 @@ class Matrix(LabTest):
         self.side_by_side(2, [(self.passes, lab, how, how) for how in RIGHT for lab in RIGHT[how][0]])
 
     def test_other_correct_programs_pass_in_real_time(self):
-        jobs = [(self.passes, lab, how, how, RELEASED) for how in RIGHT for lab in RIGHT[how][0]]
+        jobs = [(self.passes, lab, how, how, IN_REAL_TIME) for how in RIGHT for lab in RIGHT[how][0]]
         self.side_by_side(3, jobs)
 
     def test_solutions_pass_and_wrong_answers_fail(self):

@@ -46,7 +46,7 @@ WRITE = ('curl -fsS -i -c jar -H "X-Api-Key: header-0815-quince" -b "sid=cookie-
          '-H "X-Note: $TOY_TOKEN {{shop}} {{till}}" "$URL" -d "$MARK"')
 KILL = {"at": "1s", "for": "300ms", "fault": "kill"}
 SCRIPT = {"reproduce.sh", "cluster.sh", "load.py", "symptoms.py", "load.json", "operations.jsonl"}
-RELEASE = Path(__file__).parents[2] / "compatibility/0.4/ba5029ff"
+RELEASE = Path(__file__).parents[2] / "stored/0.4/ba5029ff"
 
 
 def texts_in(folder):
@@ -137,7 +137,7 @@ class Short(Toy):
         return [*NOBODY, "env", "PATH=/usr/sbin:/usr/bin", f"HOME={folder}", self.top / "bin/ordeal"]
 
     def test_what_is_not_an_invalid_run_is_refused(self):
-        released = Path(__file__).parents[2] / "compatibility"
+        released = Path(__file__).parents[2] / "stored"
         valid, simulated = released / "0.1/store/small", released / "0.3/shards/sim/1/R19"
         for command in ["shrink", "export"]:
             self.assertIn("Name the folder of a finished run", self.ordeal(254, command, "toy"))

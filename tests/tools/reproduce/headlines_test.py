@@ -117,7 +117,7 @@ class Headlines(unittest.TestCase):
 
     def test_stored_runs_and_lessons(self):
         files = [path.parent if (path.parent / "run.json").exists() else path
-                 for folder in ["tests/compatibility", "lessons", "docs/examples"]
+                 for folder in ["tests/stored", "lessons", "docs/examples"]
                  for pattern in ["*.jsonl", "*.edn"] for path in (TOP / folder).rglob(pattern)
                  if path.stem == "history" or not (path.parent / "run.json").exists()]
         self.assertGreater(len(self.anomalies_named(check(files))), 3)

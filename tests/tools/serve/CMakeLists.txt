@@ -6,7 +6,8 @@ if(ORDEAL_ROCKSDB)
   ordeal_add_test(NAME metrics_flags_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Flags)
   ordeal_add_test(NAME metrics_dashboard_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py Dashboard)
   ordeal_add_test(NAME live_page_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/live_page_test.py)
-  set_tests_properties(live_page_test metrics_flags_test metrics_dashboard_test PROPERTIES
+  ordeal_add_test(NAME metric_names_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metric_names_test.py)
+  set_tests_properties(live_page_test metric_names_test metrics_flags_test metrics_dashboard_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300)
   set_tests_properties(metrics_dashboard_test PROPERTIES RUN_SERIAL TRUE) # it compares scraped rates with the history
 endif()

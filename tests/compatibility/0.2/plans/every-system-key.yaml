@@ -1,5 +1,0 @@
-# Every key of a plan for an external system. The folder is relative to this file.
-version: 1
-name: every-system-key
-system: {folder: ../ledger, numbers: text, greeting: hello, promises: linearizable}
-time_limit: 3s

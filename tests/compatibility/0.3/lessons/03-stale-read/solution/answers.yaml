@@ -1,5 +1,0 @@
-prediction: no
-stale_read: "{{run.index}}"
-missed_value: "{{run.missed}}"
-stale_node: "{{run.node}}"
-new_leader: "{{run.leader}}"

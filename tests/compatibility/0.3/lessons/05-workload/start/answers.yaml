@@ -1,2 +1,0 @@
-# Will script.yaml, as it is, find R19? yes or no
-prediction:

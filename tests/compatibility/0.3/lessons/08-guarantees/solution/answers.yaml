@@ -1,5 +1,0 @@
-prediction_lock: no
-prediction_crdt: no
-late_write: "{{lock.argument}}"
-raft: register
-crdt: causal

@@ -1,2 +1,0 @@
-# Which fault gets the correct server accused? pause, kill or neither
-prediction:

@@ -1,2 +1,0 @@
-# Will the run without faults be valid? yes or no
-prediction:

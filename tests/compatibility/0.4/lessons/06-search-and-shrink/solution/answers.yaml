@@ -1,4 +1,0 @@
-prediction: few
-story: D B C A
-bug: C
-symptom: A

@@ -1,2 +1,0 @@
-# One possible result. The shrinker finds another for each seed.
-{{search.shrunk}}

@@ -1,0 +1,62 @@
+"""Every stored search continues with the same findings."""
+import signal
+import subprocess
+
+import test_main
+from release import ENVIRONMENT, ORDEAL, OnCopy
+
+COMMAND = "search", "--system", "notebook", "--rate", "20", "--seed", "1", "--store", "searched"
+# This release stored version 1 of the records.
+FIRST = "0.4"
+
+
+class Searches(OnCopy):
+    def resume(self):
+        """Stops the search as soon as it has read its folder."""
+        process = self.enterContext(subprocess.Popen(
+            [ORDEAL, *COMMAND, "--json", "--junit", "junit.xml"], cwd=self.folder, env=ENVIRONMENT,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        self.addCleanup(process.terminate)
+        said = ""
+        for line in process.stderr:
+            said += line
+            if line.startswith("page: "):
+                process.send_signal(signal.SIGINT)
+                break
+        out, rest = process.communicate(timeout=200)
+        self.assertIn("continuing: ", said)
+        return subprocess.CompletedProcess(COMMAND, process.returncode, out, said + rest)
+
+    def assert_continues(self, release, reworded=()):
+        self.folder = self.top / release
+        (search,) = self.folder.glob("searched/search/notebook/*")
+        failed = "kept" / (search / "kept/latest").readlink()
+        (search / "report.html").unlink()
+        finished = self.resume()
+        self.assert_output(self.folder / "expected/search", finished, reworded=reworded)
+        self.assertTrue(f"{failed}/report.html" in (search / "report.html").read_text())
+        self.assertTrue((search / failed / "saved-data/n1/log").exists())
+        return finished.stdout
+
+    def test_the_same_command_continues_with_the_same_findings(self):
+        for release in (str(store.parent) for store in self.each("**/searched", 4)):
+            if release != FIRST:
+                with self.subTest(release):
+                    self.assert_continues(release)
+
+    def test_a_search_of_version_1_continues_with_the_same_findings(self):
+        # "Leads to" now needs a control run, and the summary counts trials.
+        out = self.assert_continues(FIRST, reworded=(".results.0.summary", ".results.1.summary"))
+        self.assertRegex(out, r"Killing a node just before it writes log .* to a lost write")
+
+    def test_the_plan_of_a_problem_at_a_file_call_still_fails(self):
+        (plan,) = self.each(f"{FIRST}/searched/**/problems/1.yaml", 1)
+        finished = self.ordeal("run", "--plan", plan, exit_code=None)
+        if "seccomp user notification" in finished.stdout + finished.stderr:
+            self.skipTest("this kernel cannot hold file calls")
+        self.assertEqual(finished.returncode, 1, finished.stdout + finished.stderr)
+        self.assertIn("Lost write", finished.stdout)
+
+
+if __name__ == "__main__":
+    test_main.main()
