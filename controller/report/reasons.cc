@@ -1,6 +1,7 @@
 #include "controller/report/reasons.h"
 
 #include "controller/report/encode.h"
+#include "controller/run/commands/same_error.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -16,19 +17,6 @@ namespace {
 
 constexpr std::string_view kDigits = "0123456789";
 
-/// Replaces the number behind `before`, together with `before` and `after`, by nothing: " after 3 ms".
-void drop_number(std::string& text, std::string_view before, std::string_view after) {
-  for (std::size_t at = text.find(before); at != std::string::npos; at = text.find(before, at)) {
-    const std::size_t number = at + before.size();
-    const std::size_t end = std::min(text.find_first_not_of(kDigits, number), text.size());
-    if (end == number || !std::string_view(text).substr(end).starts_with(after)) {
-      at = number;
-      continue;
-    }
-    text.erase(at, end + after.size() - at);
-  }
-}
-
 /// "connect to 10.118.0.5 port 8000" names the node, where it is known.
 void name_node(std::string& text, NodeId node) {
   constexpr std::string_view kBefore = "onnect to ";
@@ -43,22 +31,28 @@ void name_node(std::string& text, NodeId node) {
 }
 
 struct Group {
+  std::string reason;  ///< of the first operation
   std::uint64_t count = 0;
   Duration first;
   Duration last;
   std::map<NodeId, std::uint64_t> nodes;
 };
 
+/// The key is the outcome, and the pattern of the error.
 using Groups = std::map<std::pair<std::string, std::string>, Group>;
 
 Groups group(const ReportFacts& facts) {
+  constexpr const char* kNoAnswer = "no answer before the end of the history";
   Groups groups;
   for (const DigestOperation& operation : facts.digest.operations) {
     if (operation.outcome == Outcome::kOk) continue;
     const Op op = facts.input.history.op(operation.complete.value_or(operation.invoke));
-    std::string reason = operation.complete ? reason_words(op) : "no answer before the end of the history";
-    Group& into = groups[{operation.outcome == Outcome::kFail ? "fail" : "info", std::move(reason)}];
-    if (into.count++ == 0) into.first = op.time;
+    std::string pattern = operation.complete ? error_pattern(op.error) : kNoAnswer;
+    Group& into = groups[{operation.outcome == Outcome::kFail ? "fail" : "info", std::move(pattern)}];
+    if (into.count++ == 0) {
+      into.reason = operation.complete ? reason_words(op) : kNoAnswer;
+      into.first = op.time;
+    }
     into.last = op.time;
     if (op.node != kNoNode) ++into.nodes[op.node];
   }
@@ -82,8 +76,6 @@ std::string nodes_words(const Group& group) {
 std::string reason_words(const Op& complete) {
   constexpr std::size_t kCharactersMax = 160;
   std::string text = printable(complete.error);
-  drop_number(text, " after ", " ms");
-  drop_number(text, " after ", " milliseconds");
   name_node(text, complete.node);
   return clip(text, kCharactersMax);
 }
@@ -97,12 +89,13 @@ std::string reasons_table(const ReportFacts& facts) {
   std::vector<std::vector<std::string>> rows;
   for (std::size_t i = 0; i < std::min(kGroupsMax, sorted.size()); ++i) {
     const auto& [name, group] = sorted[i];
-    rows.push_back({name.first, name.second.empty() ? "(none given)" : escape_html(name.second),
+    rows.push_back({name.first, group.reason.empty() ? "(none given)" : escape_html(group.reason),
                     nodes_words(group), count_words(group.count), moment_words(group.first),
                     moment_words(group.last)});
   }
   std::string html = cards_table("Operations that did not succeed, by reason",
                                  {"Outcome", "Reason", "Nodes", "Count", "First", "Last"}, rows);
+  html += "<p>Errors that differ only in an address, an id or a time share a row, which shows the first.</p>";
   if (sorted.size() > kGroupsMax)
     html += fmt::format("<p>{} more reasons are not listed.</p>", sorted.size() - kGroupsMax);
   return html;

@@ -7,11 +7,12 @@
 
 namespace ordeal::report {
 
-/// The error of an answer without what differs from one time to the next: "Failed to connect to n5" of
-/// "Failed to connect to 10.118.0.5 port 8000 after 3 ms". Printable.
+/// The error of an answer, with the node's name in place of its address: "Failed to connect to n5" for
+/// "Failed to connect to 10.118.0.5 port 8000". It is printable and short.
 [[nodiscard]] std::string reason_words(const Op& complete);
 
-/// A table: outcome, reason, nodes, how often, first and last time.
+/// A table: outcome, reason, nodes, how often, first and last time. `same_error.h` decides which errors share
+/// a row.
 [[nodiscard]] std::string reasons_table(const ReportFacts& facts);
 
 }  // namespace ordeal::report

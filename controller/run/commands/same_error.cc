@@ -19,6 +19,7 @@ std::string error_pattern(std::string_view error) {
     const std::string_view next = i + 1 < words.size() ? words[i + 1].substr(0, words[i + 1].find('.')) : "";
     const bool is_number = words[i].find_first_not_of(kDigits) == std::string_view::npos;
     const bool is_status = words[i].size() == 3 && (words[i][0] == '4' || words[i][0] == '5');
+    // A unit shows that the number is an amount, as in "after 404 ms".
     const bool is_code = is_number && (is_status || (i > 0 && words[i - 1] == "code")) &&
                          std::ranges::count(kUnits, next) == 0;
     if (is_code || words[i].find_first_of(kDigits) == std::string_view::npos)

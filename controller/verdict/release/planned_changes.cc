@@ -6,6 +6,7 @@
 #include "checkers/simple/stall_times.h"
 #include "common/op_errors.h"
 #include "common/user_text.h"
+#include "controller/run/commands/same_error.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/release/change_causes.h"
 #include "controller/verdict/rounds.h"
@@ -47,31 +48,17 @@ std::vector<LoadRequest> load_requests(const RoundFacts& facts) {
   return requests;
 }
 
-/// Errors that differ only in an address or a duration are the same. A status has three digits of its own.
-std::string shape_of_error(const std::string& error) {
-  std::string shape;
-  for (std::size_t at = 0; at < error.size();) {
-    const std::size_t end = std::min(error.find_first_not_of("0123456789.", at), error.size());
-    const std::string_view number = std::string_view(error).substr(at, end - at);
-    const bool is_status = number.size() == 3 && number.find('.') == std::string_view::npos &&
-                           !error.substr(end).starts_with("ms") && !error.substr(end).starts_with(" ms");
-    shape += number.empty() ? error.substr(at, 1) : is_status ? std::string(number) : "#";
-    at = std::max(end, at + 1);
-  }
-  return shape;
-}
-
 /// How the requests of some time ended.
 struct ErrorCounts {
   std::size_t requests = 0;
-  std::map<std::string, std::size_t> by_shape;
+  std::map<std::string, std::size_t> by_pattern;
 
   /// Whether these have the error too, and not far more seldom. Errors come in bursts, so the margin is wide.
-  [[nodiscard]] bool explains(const std::string& shape, const ErrorCounts& later) const {
+  [[nodiscard]] bool explains(const std::string& pattern, const ErrorCounts& later) const {
     constexpr std::size_t kMargin = 5;
-    const auto own = by_shape.find(shape);
-    return own != by_shape.end() &&
-           later.by_shape.at(shape) * requests <= kMargin * (own->second + 2) * later.requests;
+    const auto own = by_pattern.find(pattern);
+    return own != by_pattern.end() &&
+           later.by_pattern.at(pattern) * requests <= kMargin * (own->second + 2) * later.requests;
   }
 };
 
@@ -299,7 +286,7 @@ class ChangeJudge {
     for (const LoadRequest& request : requests_) {
       if (!fits(request)) continue;
       ++counts.requests;
-      if (request.error) ++counts.by_shape[shape_of_error(*request.error)];
+      if (request.error) ++counts.by_pattern[error_pattern(*request.error)];
     }
     return counts;
   }
@@ -319,8 +306,8 @@ class ChangeJudge {
     all.sent[ChangeLoss::Way::kLateEndpoints] = during.requests;
     for (const LoadRequest& request : requests_) {
       if (!request.error || !is_judged(request)) continue;
-      const std::string shape = shape_of_error(*request.error);
-      if (calm_.explains(shape, during) || recent.explains(shape, during)) {
+      const std::string pattern = error_pattern(*request.error);
+      if (calm_.explains(pattern, during) || recent.explains(pattern, during)) {
         ++all.as_usual;
         continue;
       }
@@ -348,14 +335,14 @@ class ChangeJudge {
                             each.cut};
       // Those of the baseline's beginning may have hung until now.
       const bool is_baseline = each.ended_ms < measured.from_ms || each.sent_ms < measured.from_ms - 500;
-      (is_baseline ? before : during).by_shape[shape_of_error(loss.error)] += loss.count;
+      (is_baseline ? before : during).by_pattern[error_pattern(loss.error)] += loss.count;
       if (!is_baseline && change.asked + loss.sent <= until &&
           !meets_other_fault(change.asked + loss.sent, change.asked + loss.ended))
         failed.push_back(loss);
     }
     for (const ChangeLoss& loss : failed) {
-      const std::string shape = shape_of_error(loss.error);
-      if (before.explains(shape, during) || calm_.explains(shape, during)) {
+      const std::string pattern = error_pattern(loss.error);
+      if (before.explains(pattern, during) || calm_.explains(pattern, during)) {
         all.as_usual += loss.count;
       } else {
         all.lost.push_back(loss);
@@ -417,15 +404,15 @@ class ChangeJudge {
     Witness witness;
     witness.anomaly = "requests-dropped";
     witness.summary = fmt::format("{} at {:.1f}s {}", what, change.asked.seconds(), loss_words(requests));
-    std::set<std::string> shapes;
+    std::set<std::string> patterns;
     std::vector<std::string> hints;
     for (const ChangeLoss& loss : requests.lost) {
       if (loss.row && witness.stuck.size() < kRequestsShownMax)
         witness.stuck.push_back({loss.row->invoke, loss.row->complete, "it ended with: " + loss.error});
       // A later loss of one kind may only happen to meet another fact.
-      if (!shapes.insert(shape_of_error(loss.error)).second) continue;
+      if (!patterns.insert(error_pattern(loss.error)).second) continue;
       const LossCause cause = causes.of_loss(loss, outlasts(end_of(change, causes)));
-      if ((shapes.size() == 1 || cause.is_certain) && std::ranges::count(hints, cause.hint) == 0)
+      if ((patterns.size() == 1 || cause.is_certain) && std::ranges::count(hints, cause.hint) == 0)
         hints.push_back(cause.hint);
     }
     if (witness.stuck.empty()) {

@@ -102,11 +102,21 @@ TEST(Report, GroupsFailuresByWhatWentWrongAndNamesTheNodes) {
   add_refused(input, 5, "not sent: Failed to connect to 10.118.0.5 port 8000 after 12 ms: Couldn't connect");
   add_refused(input, 2, "Operation timed out after 401 milliseconds with 0 bytes received");
   const std::string html = render_report(input).value();
-  EXPECT_THAT(
-      html, HasSubstr("<td data-label=\"Reason\">not sent: Failed to connect to n5: Couldn&#39;t connect</td>"
-                      "<td data-label=\"Nodes\">n5 (2)</td><td data-label=\"Count\">2</td>"));
-  EXPECT_THAT(html, HasSubstr("Operation timed out with 0 bytes received"));
+  EXPECT_THAT(html, HasSubstr("<td data-label=\"Reason\">not sent: Failed to connect to n5 after 0 ms: "
+                              "Couldn&#39;t connect</td>"
+                              "<td data-label=\"Nodes\">n5 (2)</td><td data-label=\"Count\">2</td>"));
+  EXPECT_THAT(html, HasSubstr("Operation timed out after 401 milliseconds with 0 bytes received"));
   EXPECT_THAT(html, Not(HasSubstr("10.118")));
+}
+
+TEST(Report, TellsErrorsApartAsTheVerdictDoes) {
+  ReportInput input = make_sample({.faults = false});
+  for (const char* error : {"error 123", "error 124", "HTTP status 404", "HTTP status 503"})
+    add_refused(input, 5, error);
+  const std::string html = render_report(input).value();
+  EXPECT_THAT(html, HasSubstr(">error 123</td><td data-label=\"Nodes\">n5 (2)</td>"));
+  EXPECT_THAT(html, HasSubstr(">HTTP status 404</td><td data-label=\"Nodes\">n5 (1)</td>"));
+  EXPECT_THAT(html, HasSubstr(">HTTP status 503</td><td data-label=\"Nodes\">n5 (1)</td>"));
 }
 
 TEST(Report, GivesTheReasonsOfAVacuousRun) {

@@ -1,5 +1,6 @@
 // The rules for planned changes and for what a platform does, against a fake cluster in virtual time.
 
+#include "controller/run/commands/same_error.h"
 #include "controller/verdict/release/change_causes.h"
 #include "controller/verdict/rounds.h"
 #include "tests/controller/run/fake_cluster.h"
@@ -216,6 +217,22 @@ TEST(PlannedChange, IsNotBlamedForWhatItsServiceLostBeforeItOrWhileTheCopyWasRes
   rollout.facts.from_ms = 1000;
   rollout.facts.losses.push_back({500, 510, 1, "it broke"});
   EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
+}
+
+TEST(PlannedChange, TellsErrorsApartAsTheOtherRulesDo) {
+  const std::vector<std::tuple<const char*, const char*, bool>> cases = {
+      {"error 123", "error 124", true},
+      {"no reply from web-5c8d-x9z", "no reply from web-7f6b-k2q", true},
+      {"HTTP status 404", "HTTP status 503", false},
+      {"exited with code 7", "exited with code 22", false}};
+  for (const auto& [before, during, are_same] : cases) {
+    ASSERT_EQ(is_same_error(before, during), are_same) << during;
+    Rollout rollout = losing_at(5000, {});
+    rollout.facts.from_ms = 1000;
+    rollout.facts.losses = {{500, 510, 1, before}, {5000, 5010, 4, during}};
+    EXPECT_THAT(rollout.verdict(), StartsWith(are_same ? "unchecked change-requests" : "requests-dropped"))
+        << during;
+  }
 }
 
 TEST(PlannedChange, OnABusyMachineIsBlamedOnlyForWhatASettingDooms) {
