@@ -118,8 +118,6 @@ std::string source_lines(const ApplicationSource& source, const fs::path& folder
       source.kind == SourceKind::kChart
           ? fmt::format("chart: {{path: {}, values: []}}", list)
           : fmt::format("{}: {}", source.kind == SourceKind::kCompose ? "compose" : "manifests", list);
-  if (source.kind != SourceKind::kCompose)
-    text += "\nlossless_replicas: 1  # a rolling update must lose no request, even with one replica";
   if (source.left_out.empty()) return text;
   return fmt::format("{}\nleave_out: {}  # a private copy cannot contain these", text,
                      yaml_list(source.left_out));

@@ -107,7 +107,7 @@ struct System {
   /// Those options of the HTTP check that say how to ask an entry, such as `port` and `path`.
   std::map<std::string, std::string> request_options = {};
   /// With at least this many replicas, a rolling update must lose no request.
-  std::uint32_t lossless_replicas = 2;
+  std::uint32_t lossless_replicas = 1;
 };
 
 struct ClusterOptions {

@@ -14,6 +14,9 @@ struct ChangeRecord {
   bool no_workload = false;
   bool lossless = false;
   bool mixed = false;
+  /// The key of system.yaml by which `lossless` was decided. It is 0 if the run has not stored it.
+  std::int64_t lossless_replicas = 0;
+  bool single_replica = false;  ///< some workload had only one replica
   bool pre_stop = false;
   bool readiness = false;
   std::int64_t away_ms = 0;
@@ -32,6 +35,8 @@ inline void json_fields(JsonFields& json, ChangeRecord& change) {
   json.field_if_set("no_workload", change.no_workload);
   json.field("lossless", change.lossless);
   json.field_if_set("mixed", change.mixed);
+  json.field_if_set("lossless_replicas", change.lossless_replicas);
+  json.field_if_set("single_replica", change.single_replica);
   json.field("pre_stop", change.pre_stop);
   json.field("readiness", change.readiness);
   json.field("away_ms", change.away_ms);

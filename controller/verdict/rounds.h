@@ -27,7 +27,7 @@ inline constexpr std::string_view kSharesChecker = "served";
 void judge_shares(const RoundFacts& facts, Decision& decision);
 
 // planned_changes.cc
-/// A planned change must end, and that of a replicated Deployment must lose no request.
+/// A planned change must end, and that of a rolling Deployment must lose no request.
 void judge_changes(const RoundFacts& facts, Decision& decision);
 /// Shows the outage after a fault at a machine or a zone that had all replicas of a component.
 void judge_placement(const RoundFacts& facts, Decision& decision);

@@ -22,6 +22,9 @@ namespace ordeal::verdict {
 namespace {
 
 constexpr const char* kChangesChecker = "changes";
+constexpr const char* kSingleReplicaAdvice =
+    "to accept that a single replica loses requests, add `lossless_replicas: 2` to system.yaml, or "
+    "`expect: {lossless: false}` to the plan";
 /// After a heal, errors are still the fault's for this long.
 constexpr Duration kAftermath = seconds(10);
 
@@ -102,9 +105,10 @@ void add_lines(const char* member, const std::vector<std::string>& lines, Findin
 
 /// `facts`: what the platform reported. `hints`: each completes "the usual cause is".
 void add_explained(Witness witness, const std::vector<std::string>& facts, std::vector<std::string> hints,
-                   Finding& finding) {
+                   Finding& finding, const std::string& advice = "") {
   std::erase(hints, "");
   for (std::string& hint : hints) hint.insert(0, "the usual cause is ");
+  if (!advice.empty()) hints.push_back(advice);
   witness.why = witness.summary;
   if (!facts.empty()) witness.why += fmt::format(". Events: {}", fmt::join(facts, "; "));
   for (const std::string& hint : hints) witness.why += ". Hint: " + hint;
@@ -145,7 +149,7 @@ class ChangeJudge {
     if (!facts_.plan.expect_lossless && measured.mixed)
       decision_.unchecked.push_back(
           {"change-requests",
-           fmt::format("the requests during {}, because not all are rolling Deployments with several "
+           fmt::format("the requests during {}, because not all are rolling Deployments with enough "
                        "replicas. To count them, add `expect: {{lossless: true}}`",
                        what)});
     // Until its hooks have finished, an upgrade has stopped no pod.
@@ -421,7 +425,11 @@ class ChangeJudge {
       witness.stuck.front().text += fmt::format(", and lost the first at {:.1f}s",
                                                 (change.asked + requests.lost.front().ended).seconds());
     }
-    add_explained(std::move(witness), causes.facts_beside(requests.lost), std::move(hints), finding_);
+    // The plan's `expect.lossless` overrides the key.
+    const bool can_relax =
+        !facts_.plan.expect_lossless && change.change->lossless && change.change->single_replica;
+    add_explained(std::move(witness), causes.facts_beside(requests.lost), std::move(hints), finding_,
+                  can_relax ? kSingleReplicaAdvice : "");
   }
 
   const RoundFacts& facts_;

@@ -187,6 +187,8 @@ TEST(ChangeRecord, KeepsItsStoredForm) {
     stored[flag] = true;
   stored["problem"] = "a hook failed";
   stored["hooks_ms"] = 0;
+  stored["lossless_replicas"] = 1;
+  stored["single_replica"] = true;
   stored["ready_ms"] = Value::List{5, 9};
   EXPECT_EQ(JsonFields::write(*JsonFields::read<ChangeRecord>(stored)), stored);
 }

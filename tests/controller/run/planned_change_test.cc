@@ -83,6 +83,17 @@ TEST(PlannedChange, OfAnotherWorkloadMayLoseRequestsUnlessThePlanForbidsIt) {
   EXPECT_THAT(rollout.verdict(), Not(HasSubstr("requests-dropped")));
 }
 
+TEST(PlannedChange, OfASingleReplicaNamesTheKeyThatAcceptsItsLosses) {
+  Rollout rollout;
+  EXPECT_THAT(rollout.verdict(), Not(HasSubstr("lossless_replicas")));
+  rollout.measured["single_replica"] = true;
+  EXPECT_THAT(rollout.verdict(), HasSubstr("add `lossless_replicas: 2` to system.yaml"));
+  // The plan overrides that key, so the advice would not work.
+  rollout.plan.expect_lossless = true;
+  EXPECT_THAT(rollout.verdict(),
+              ::testing::AllOf(HasSubstr("requests-dropped"), Not(HasSubstr("lossless_replicas"))));
+}
+
 TEST(PlannedChange, IsNotBlamedForAnErrorOfTheBaseline) {
   Rollout rollout;
   rollout.drops_at_ms.push_back(1000);

@@ -4,6 +4,7 @@
 #include "controller/systems/application/compose_file.h"
 #include "controller/systems/application/kubernetes_objects.h"
 #include "controller/systems/application/system_components.h"
+#include "controller/systems/external/foreign.h"
 #include "controller/systems/external/system_plan.h"
 #include "tests/support/program.h"
 
@@ -53,6 +54,15 @@ TEST(AttachedApplication, LosesRepliesOnlyInAPlanOfTheUsersOwn) {
   kinds = {"kill", "request"};
   ASSERT_TRUE(assign_components(system, attached, plan).ok());
   EXPECT_THAT(kinds, ElementsAre("kill", "request"));
+}
+
+TEST(Application, OfOneReplicaMustLoseNoRequestUnlessItsDescriptionRelaxesThat) {
+  const auto lossless_replicas = [](const std::string& line) {
+    const std::string text = "version: 1\nname: shop\nentry: web\n" + line;
+    return foreign_system(parse_system(text, "system.yaml").value(), {}, {}).lossless_replicas;
+  };
+  EXPECT_EQ(lossless_replicas(""), 1U);
+  EXPECT_EQ(lossless_replicas("lossless_replicas: 2\n"), 2U);
 }
 
 TEST(ComposeFile, HonoursReplicasJobsPoliciesAndHealthChecks) {

@@ -241,9 +241,9 @@ Async<Status> PlannedChange::upgrade() {
     const std::int64_t nodes =
         std::ranges::count(release_.release_nodes(), workload, &Release::Node::workload);
     if (state.replicas < nodes) lowered_[workload] = nodes;
-    // A new workload has no pod to stop.
+    // A new workload has no pod to stop, so it counts as one that rolls and has several replicas.
     state.is_rolling = state.is_rolling || old == before.end();
-    state.replicas = old == before.end() ? release_.lossless_replicas() : old->second.replicas;
+    state.replicas = old == before.end() ? std::max(release_.lossless_replicas(), 2U) : old->second.replicas;
     take_workload(workload, state);
   }
   if (steps_.hook_failed || steps_.was_rejected) outcome_ = "stuck";
@@ -400,6 +400,7 @@ Value::Map PlannedChange::measured() const {
   std::vector<std::string> names;
   for (const auto& entry : workloads_) names.push_back(entry.first.name);
   const auto must_lose_none = [this](const auto& each) { return is_lossless(each.second); };
+  const auto is_single = [](const auto& each) { return each.second.replicas == 1; };
   const bool all_lossless = std::ranges::all_of(workloads_, must_lose_none);
   ChangeRecord record{.outcome = outcome_,
                       .problem = problem_,
@@ -407,6 +408,8 @@ Value::Map PlannedChange::measured() const {
                       .no_workload = workloads_.empty(),
                       .lossless = all_lossless,
                       .mixed = std::ranges::any_of(workloads_, must_lose_none) && !all_lossless,
+                      .lossless_replicas = release_.lossless_replicas(),
+                      .single_replica = std::ranges::any_of(workloads_, is_single),
                       .pre_stop = all(&WorkloadState::has_pre_stop),
                       .readiness = all(&WorkloadState::has_readiness),
                       .away_ms = away_.ms(),
