@@ -7,9 +7,10 @@ endforeach()
 configure_file(script_files.cc.in script_files.cc @ONLY)
 
 ordeal_library(reproduce
-  HEADERS export.h failed_run.h fault_commands.h issue_text.h private.h public_run.h public_system.h redactor.h replays.h
-          script.h script_files.h shell_steps.h shrinking.h verify.h
-  SOURCES export.cc failed_run.cc fault_commands.cc issue_text.cc public_run.cc public_system.cc redactor.cc replays.cc
+  HEADERS export.h failed_run.h fault_commands.h issue_text.h learn_secrets.h private.h private_files.h public_run.h
+          public_system.h redactor.h replays.h script.h script_files.h shell_steps.h shrinking.h verify.h
+  SOURCES export.cc failed_run.cc fault_commands.cc issue_text.cc learn_secrets.cc private_files.cc public_run.cc
+          public_system.cc redactor.cc replays.cc
           script.cc shell_steps.cc shrinking.cc verify.cc ${CMAKE_CURRENT_BINARY_DIR}/script_files.cc
   DEPS ordeal::search
   PRIVATE_DEPS ordeal::formats)

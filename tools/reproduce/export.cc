@@ -2,22 +2,18 @@
 
 #include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
-#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/campaign/check_report.h"
 #include "controller/campaign/plan_file.h"
 #include "controller/campaign/request_log.h"
-#include "controller/campaign/shipped_files.h"
-#include "controller/plan/system_kind.h"
 #include "controller/plan/yaml_tree.h"
 #include "controller/store/run_json.h"
 #include "controller/store/store.h"
-#include "controller/systems/application/system_components.h"
-#include "controller/systems/credentials.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/files.h"
-#include "os/process.h"
+#include "tools/reproduce/learn_secrets.h"
+#include "tools/reproduce/private_files.h"
 #include "tools/reproduce/public_run.h"
 #include "tools/reproduce/public_system.h"
 #include "tools/reproduce/redactor.h"
@@ -37,21 +33,10 @@ constexpr std::size_t kFaultsToldMax = 8;
 constexpr std::size_t kRepeatsToldMax = 4;
 constexpr std::size_t kLogLinesMax = 25;
 constexpr std::uint64_t kSmallFileBytes = std::uint64_t{1} << 20U;
-/// A file is masked in memory.
+/// A file is masked in memory, so its size needs a limit.
 constexpr std::uint64_t kFileMibMax = 128;
 constexpr std::uint64_t kRequestsMibMax = 8;
 constexpr std::size_t kOtherFilesNamedMax = 20;
-/// In the exported system's folder: the place of the files that were outside it.
-constexpr const char* kApplicationFolder = "application";
-
-bool is_within(const fs::path& path, const fs::path& folder) {
-  const fs::path relative = path.lexically_relative(folder);
-  return !relative.empty() && *relative.begin() != "..";
-}
-
-fs::path normal(const fs::path& path) {
-  return (path / "").lexically_normal().parent_path();
-}
 
 Status check_size(const fs::path& file, std::uint64_t mib_max) {
   std::error_code error;  // Ignored: whoever reads the file says so.
@@ -61,7 +46,7 @@ Status check_size(const fs::path& file, std::uint64_t mib_max) {
                   file.string(), mib_max));
 }
 
-/// Only where the path is a whole value of the YAML.
+/// Replaces `old` only where it is a whole value of the YAML, because it may also be a part of another path.
 std::string with_path(std::string yaml, const std::string& old, const std::string& path) {
   for (std::size_t at = 1; (at = yaml.find(old, at)) != std::string::npos; ++at) {
     if (yaml.find_first_of(" [,\"'", at - 1) == at - 1 &&
@@ -71,37 +56,50 @@ std::string with_path(std::string yaml, const std::string& old, const std::strin
   return yaml;
 }
 
+/// Puts a run of the shrunk plan in the place of `run`, if the run was shrunk.
+std::optional<ShrinkResult> take_shrunk(FailedRun& run, Contents& contents) {
+  std::optional<ShrinkResult> shrunk = read_shrink_result(run.directory);
+  if (!shrunk) return std::nullopt;
+  const fs::path folder = run.directory / kShrunkFolder;
+  Result<FailedRun> example = read_failed_run(shrunk->example_in(run.directory));
+  const Result<std::string> text = os::read_file(folder / report::file_names::kPlanGiven);
+  Result<Plan> plan = text.ok() ? parse_plan(*text, report::file_names::kPlanGiven) : text.error();
+  if (!example.ok() || !plan.ok()) {
+    contents.notes.push_back(fmt::format(
+        "{} is incomplete, so the run is exported as it is. To shrink it again, remove that folder",
+        folder.string()));
+    return std::nullopt;
+  }
+  run = *std::move(example);
+  run.plan = *std::move(plan);
+  run.info.name = run.plan.name;
+  return shrunk;
+}
+
+void keep_executable(const fs::path& from, const fs::path& to) {
+  std::error_code ignored;  // Ignored: the file is ours.
+  if ((fs::status(from, ignored).permissions() & fs::perms::owner_exec) != fs::perms::none)
+    fs::permissions(to, fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec,
+                    fs::perm_options::add, ignored);
+}
+
+/// Writes the files, the report, the script and the issue. `files` has decided what is private.
 class Exporter {
  public:
-  Exporter(FailedRun run, fs::path draft, const ExportOptions& options)
+  Exporter(FailedRun run, PrivateFiles files, Contents contents, fs::path draft, const ExportOptions& options)
       : run_(std::move(run)),
+        files_(std::move(files)),
+        contents_(std::move(contents)),
         draft_(std::move(draft)),
-        options_(options),
-        with_(options.with),
-        origin_(run_.info.system_folder.empty() ? run_.directory / run_.plan.system.folder
-                                                : normal(run_.info.system_folder)) {}
+        options_(options) {}
 
-  Result<Contents> write() && {
-    const std::optional<ShrinkResult> shrunk = take_shrunk();
-    if (Status allowed = options_.verify ? check_verifiable(run_) : Status(); !allowed.ok())
-      return allowed.error();
-    if (Status small = check_size(run_.directory / campaign::kRequestsFile, kRequestsMibMax); !small.ok())
-      return small.error();
-    calls_ = campaign::read_requests(run_.directory);
-    if (Status read = system_kind(run_.plan).has_folder ? read_system() : Status(); !read.ok())
-      return read.error();
-    is_included_ = is_included();
-    if (is_included_)
-      with_.insert({Private::kCommands, Private::kFiles, Private::kLogs, Private::kReplies, Private::kRows});
-    if (system_ && !is_included_) classify_files();
-    if (with_.contains(Private::kData))
-      add_folder(run_.directory / report::file_names::kSavedData, report::file_names::kSavedData,
-                 Private::kData);
-    Redactor redactor = learn();
+  Result<Contents> write(const std::optional<ShrinkResult>& shrunk) && {
+    Redactor redactor = learn_secrets(run_, calls_, campaign::print_plan_in(draft_, run_.plan), files_);
+    list_unexportable();
     if (lacks_commands()) withhold_options(redactor);
     contents_.included = {kIssueFile, report::file_names::kReport, report::file_names::kPlanGiven};
     Status status = write_files(redactor);
-    if (status.ok() && !is_included_) status = keep_public(run_, with_);
+    if (status.ok() && !files_.is_shipped()) status = keep_public(run_, files_.with());
     if (status.ok()) status = clean_run(redactor);
     if (status.ok()) status = write_plan_and_report(redactor);
     if (system_ && calls_.empty())
@@ -114,168 +112,29 @@ class Exporter {
   }
 
  private:
-  struct File {
-    fs::path from;
-    std::optional<Private> kind;
-    bool is_mentioned = false;  ///< by a program or a setting that the export has
+  using File = PrivateFiles::File;
 
-    [[nodiscard]] bool is_unrelated() const { return kind == Private::kFiles && !is_mentioned; }
-  };
-
-  std::optional<ShrinkResult> take_shrunk() {
-    std::optional<ShrinkResult> shrunk = read_shrink_result(run_.directory);
-    const fs::path folder = run_.directory / kShrunkFolder;
-    Result<FailedRun> example = shrunk ? read_failed_run(shrunk->example_in(run_.directory)) : Error();
-    const Result<std::string> text = os::read_file(folder / report::file_names::kPlanGiven);
-    Result<Plan> plan = text.ok() ? parse_plan(*text, report::file_names::kPlanGiven) : text.error();
-    if (shrunk && !(example.ok() && plan.ok()))
-      contents_.notes.push_back(fmt::format(
-          "{} is incomplete, so the run is exported as it is. To shrink it again, remove that folder",
-          folder.string()));
-    if (!example.ok() || !plan.ok()) return std::nullopt;
-    run_ = *std::move(example);
-    run_.plan = *std::move(plan);
-    run_.info.name = run_.plan.name;
-    return shrunk;
-  }
-
-  /// A file that is there already stays. With `is_original`, only private files count.
-  void add_folder(const fs::path& from, const fs::path& to, std::optional<Private> kind,
-                  bool is_original = false) {
-    Result<env::IgnoreRules> ignored = env::IgnoreRules::of_folder(from);
-    if (const auto git = kind == Private::kApplication ? os::read_file(from / ".gitignore") : Error();
-        git.ok() && ignored.ok())
-      ignored->add_patterns(*git);
-    std::error_code error;  // Ignored: a folder that is gone has no files.
-    for (fs::recursive_directory_iterator at(from, fs::directory_options::skip_permission_denied, error), end;
-         at != end; at.increment(error)) {
-      const fs::path relative = at->path().lexically_relative(from);
-      const bool is_folder = at->is_directory(error);
-      const bool is_ignored =
-          (ignored.ok() && ignored->covers(relative, is_folder)) || relative.filename() == "__pycache__";
-      if (report::is_store_entry(at->path()) || at->path() == draft_ || at->path() == origin_ ||
-          (is_folder && is_ignored)) {
-        at.disable_recursion_pending();
-      } else if (is_folder && at->is_symlink(error)) {
-        if (!is_original)
-          contents_.missing.push_back(
-              fmt::format("{}, which was a link to a folder", (to / relative).string()));
-      } else if (const std::optional<Private> own = is_folder ? std::nullopt : kind_of(at->path());
-                 at->is_regular_file(error) && (own || !(is_original || is_ignored))) {
-        files_.try_emplace(to / relative, File{at->path(), own && kind != Private::kData ? own : kind});
-      }
-    }
-  }
-
-  /// Where the export has a file that system.yaml names.
-  [[nodiscard]] fs::path place_of(const fs::path& path) const {
-    if (is_within(path, origin_)) return normal(env::kSystemCopy / path.lexically_relative(origin_));
-    return normal(fs::path(env::kSystemCopy) / kApplicationFolder /
-                  (is_within(path, outside_) ? path.lexically_relative(outside_) : path.filename()));
-  }
-
-  void mark(const fs::path& path, Private kind) {
-    const fs::path place = place_of(path);
-    std::error_code ignored;  // Ignored: it is then listed as missing.
-    if (!fs::is_directory(path, ignored)) files_.try_emplace(place, File{path, kind});
-    for (auto& [to, file] : files_) {
-      if (to == place || (is_within(to, place) && !file.kind && to.parent_path() != env::kSystemCopy))
-        file.kind = kind;
-    }
-  }
-
-  Status read_system() {
-    if (std::error_code ignored; !fs::is_directory(origin_, ignored))  // Ignored: it is then unreadable.
-      return invalid_argument(fmt::format(
-          "the system's folder {} is gone, and its env files are needed to mask their values. Name it with "
-          "--system. If it had none, name the run's copy, which is its folder `system`",
-          origin_.string()));
-    const fs::path copy = run_.directory / env::kSystemCopy;
-    yaml_ = env::find_system_file(copy).value_or(copy / "system.yaml");
-    const Result<std::string> text = os::read_file(yaml_);
-    Result<SystemDescription> system = text.ok() ? parse_system(*text, yaml_.string()) : text.error();
-    if (!system.ok()) return invalid_argument(system.error().message);
-    system_ = *std::move(system);
-    add_folder(copy, env::kSystemCopy, std::nullopt);
-    add_folder(origin_, env::kSystemCopy, std::nullopt, /*is_original=*/true);
-    if (!system_->source) return {};
-    paths_ = system_->source->paths;
-    paths_.insert(paths_.end(), system_->source->values.begin(), system_->source->values.end());
-    for (const std::string& written : paths_) {
-      const fs::path path = normal(origin_ / written);
-      std::error_code ignored;  // Ignored: what is gone counts as a file.
-      const fs::path folder = fs::is_directory(path, ignored) ? path : path.parent_path();
-      if (outside_.empty() && !is_within(path, origin_)) outside_ = folder;
-      while (!is_within(path, origin_) && !is_within(folder, outside_)) outside_ = outside_.parent_path();
-    }
-    if (!outside_.empty()) add_folder(outside_, place_of(outside_), Private::kApplication);
-    for (const std::string& written : paths_) mark(normal(origin_ / written), Private::kApplication);
-    SystemPlan plan = run_.plan.system;
-    plan.folder = origin_;
-    plan.is_attached = true;  // Nothing is started, so nothing needs to be isolated.
-    Result<env::Application> application = env::application_of(*system_, plan);
-    if (!application.ok())
-      return invalid_argument(fmt::format("the application's files are needed to mask their secrets. {}",
-                                          application.error().message));
-    application_ = *std::move(application);
-    for (const std::string& file : application_.secret_files) {
-      if (system_->source->kind == ApplicationSource::Kind::kCompose) mark(normal(file), Private::kEnv);
-    }
-    return {};
-  }
-
+  [[nodiscard]] bool includes(Private kind) const { return files_.with().contains(kind); }
   [[nodiscard]] bool lacks_commands() const {
-    return system_ && system_->commands && !with_.contains(Private::kCommands);
+    return system_ && system_->commands && !includes(Private::kCommands);
   }
   [[nodiscard]] bool lacks_values() const {
-    return system_ && system_->generates(run_.info.workload) && !with_.contains(Private::kReplies);
+    return system_ && system_->generates(run_.info.workload) && !includes(Private::kReplies);
   }
 
-  /// By the files' contents, because a user's changed copy may have the same name.
-  [[nodiscard]] bool is_included() const {
-    if (run_.is_attached() || system_kind(run_.plan).runs_on_pipes) return false;
-    const fs::path shipped = campaign::shipped_systems_folder() / origin_.filename();
-    return std::ranges::all_of(files_, [&](const auto& entry) {
-      const Result<std::string> text =
-          os::read_file(shipped / entry.first.lexically_relative(env::kSystemCopy));
-      return text.ok() && *text == text_of(entry.second.from);
-    });
-  }
-
-  /// Afterwards, only the files that start the nodes and the client have no kind.
-  void classify_files() {
-    std::map<fs::path, fs::path> open;
-    for (const auto& [to, file] : files_) {
-      if (!file.kind && file.from != yaml_) open[to.lexically_relative(env::kSystemCopy)] = file.from;
-    }
-    const Value tree = read_yaml(system_->text, "").value().value;
-    Value::List settings;
-    for (const char* key : {"node", "roles", "client", "workloads", "faults", "lists"})
-      settings.push_back(tree.member(key));
-    const Words words = env::words_without_node(*system_, run_.plan.system, "{{folder}}");
-    const std::set<fs::path> starting = files_named_by(settings, words, open);
-    const std::set<fs::path> of_commands =
-        files_named_by(tree.member("commands"), words, open, /*by_any_word=*/true);
-    const std::set<fs::path> mentioned = files_mentioned_in(starting, open);
-    for (const auto& [path, from] : open) {
-      File& file = files_.at(env::kSystemCopy / path);
-      file.kind = starting.contains(path)      ? kind_of_named(from)
-                  : of_commands.contains(path) ? Private::kCommands
-                                               : Private::kFiles;
-      file.is_mentioned = mentioned.contains(path);
-      if (file.kind == Private::kFiles && file.is_mentioned)
-        file.kind = kind_of_named(from).value_or(Private::kFiles);
-      // The project of a compose file in this folder.
-      if (file.kind == Private::kFiles && system_->source && outside_.empty() &&
-          with_.contains(Private::kApplication))
-        file.kind = Private::kApplication;
+  /// No `--with` includes these, so the receiver must always supply them.
+  void list_unexportable() {
+    for (const fs::path& link : files_.linked_folders())
+      contents_.missing.push_back(fmt::format("{}, which was a link to a folder", link.string()));
+    for (const SystemOption& option : system_ ? system_->options : std::vector<SystemOption>()) {
+      if (option.secret && !option.optional)
+        contents_.missing.push_back(fmt::format("The secret option {}", option.name));
     }
   }
 
   void list_left_out() {
     const auto list = [&](Private kind, const std::string& what) {
-      if (!with_.contains(kind))
-        contents_.left_out.push_back(fmt::format("{} (--with {})", what, to_text(kind)));
+      if (!includes(kind)) contents_.left_out.push_back(fmt::format("{} (--with {})", what, to_text(kind)));
     };
     list(Private::kLogs, "The lines of logs");
     list(Private::kReplies, "The texts of replies and errors");
@@ -285,61 +144,18 @@ class Exporter {
                                                  : "The comments of system.yaml");
     if (lacks_commands()) contents_.missing.emplace_back("The commands in system/system.yaml");
     std::size_t others = 0;
-    for (const auto& [to, file] : files_) {
-      // Only the sender sees them, because a name can be private too.
-      if (file.is_unrelated() && is_left_out(file) && ++others <= kOtherFilesNamedMax)
+    for (const auto& [to, file] : files_.all()) {
+      if (!file.is_unrelated() || !files_.is_left_out(file)) continue;
+      ++others;
+      // Only the sender sees the notes. The issue has just a count, because a name can be private too.
+      if (others <= kOtherFilesNamedMax)
         contents_.notes.push_back(fmt::format(
             "{} was left out. If the nodes or the client need it, add --with files", to.string()));
     }
     if (others > 0) list(Private::kFiles, plural(others, "other file") + " of the system's folder");
   }
 
-  [[nodiscard]] bool is_left_out(const File& file) const { return file.kind && !with_.contains(*file.kind); }
-
-  Redactor learn() {
-    // A password such as `postgres` cannot be hidden, and its masks would give it away.
-    std::set<std::string> words = {run_.info.protocol, "true",      "false",    "null",    "None",
-                                   "localhost",        "127.0.0.1", "password", "postgres"};
-    for (const SystemProcess& process : system_ ? system_->all_processes() : std::vector<SystemProcess>())
-      words.insert({process.name, system_->user, fs::path(process.command.at(0)).filename().string()});
-    for (const auto& [to, file] : files_) words.insert(to.filename());
-    for (const env::Component& component : application_.components)
-      words.insert({component.name, component.image, component.image.substr(0, component.image.find(':'))});
-    Redactor redactor(run_.directory, std::move(words));
-    for (const SystemOption& option : system_ ? system_->options : std::vector<SystemOption>()) {
-      if (!option.secret) continue;
-      if (!option.variable.empty()) redactor.learn_value(os::variable(option.variable.c_str()));
-      for (const auto& [to, file] : files_) {
-        const std::string text = file.kind == Private::kEnv ? text_of(file.from) : "";
-        for (const auto& [name, value] : env::find_named_values(text)) {
-          if (name == option.variable) redactor.learn_value(value);
-        }
-      }
-      if (const auto text = os::read_file(origin_ / option.file); text.ok()) redactor.learn_file(*text, true);
-      files_.erase(place_of(normal(origin_ / option.file)));
-      if (!option.optional) contents_.missing.push_back(fmt::format("The secret option {}", option.name));
-    }
-    for (const auto& [to, file] : files_) {
-      const bool is_settings =
-          file.kind == Private::kEnv || to.extension() == ".yaml" || to.extension() == ".yml";
-      if (is_left_out(file) && is_settings && file.kind != Private::kFiles)
-        redactor.learn_file(text_of(file.from), file.kind == Private::kEnv);
-    }
-    if (!is_included_) learn_from_the_rest(redactor);
-    if (!with_.contains(Private::kApplication)) {
-      for (const env::Component& component : application_.components)
-        redactor.learn_file(component.spec, false);
-      redactor.learn_credentials(application_.shared);
-    }
-    for (const auto& [name, value] : run_.plan.system.options)
-      redactor.learn_credentials(fmt::format("{}='{}' {}", name, value, value));
-    if (system_) {
-      for (const auto& [name, command] : system_->all_commands())
-        redactor.learn_credentials(fmt::to_string(fmt::join(command.words, " ")));
-    }
-    return redactor;
-  }
-
+  /// The options that only the commands use are as private as the commands.
   void withhold_options(Redactor& redactor) {
     Words values = env::words_without_node(*system_, run_.plan.system);
     for (const std::string& name : options_of_commands(read_yaml(system_->text, "").value().value)) {
@@ -349,68 +165,51 @@ class Exporter {
     }
   }
 
-  /// The second guard, for what a public file or a request repeats.
-  void learn_from_the_rest(Redactor& redactor) const {
-    for (const auto& [to, file] : files_) {
-      const bool is_wanted =
-          !is_left_out(file) && (file.kind == Private::kEnv || file.kind == Private::kApplication);
-      if (is_wanted || file.kind == Private::kData) continue;
-      // The texts within system.yaml have escapes.
-      const std::string text = replace_all(text_of(file.from), "\\n", "\n");
-      redactor.learn_literals(text, is_program(file.from));
-      if (file.kind) redactor.learn_token(only_word_of(text));
-    }
-    for (const auto& [position, calls] : calls_) {
-      for (const Value& call : calls.as_list() != nullptr ? *calls.as_list() : Value::List())
-        redactor.learn_literals(detail_text(call, "command") + "\n" + detail_text(call, "reply"),
-                                /*is_program=*/false);
-    }
-    redactor.learn_literals(campaign::print_plan_in(draft_, run_.plan), /*is_program=*/false);
-  }
-
   Status write_file(const fs::path& to, const std::string& text) {
     contents_.included.push_back(to);
     const Status made = os::make_folder((draft_ / to).parent_path());
     return made.ok() ? os::replace_file(draft_ / to, text, os::Durable::kNo) : made;
   }
 
+  Status copy_file(const fs::path& to, const File& file, const Redactor& redactor) {
+    if (Status small = check_size(file.from, kFileMibMax); !small.ok()) return small;
+    Result<std::string> text = os::read_file(file.from, kFileMibMax << 20U);
+    if (!text.ok()) return invalid_argument(text.error().message);
+    const bool is_description = files_.is_description(file);
+    if (is_description && !includes(Private::kCommands))
+      text = print_without_commands(read_yaml(system_->text, "").value().value);
+    std::string clean = redactor.clean_file(*text);
+    // A mask would corrupt the file of a database.
+    if (file.kind == Private::kData && clean != *text) {
+      contents_.missing.push_back(fmt::format("{}, which was left out because it has a secret", to.string()));
+      return {};
+    }
+    if (clean != *text)
+      contents_.missing.push_back(fmt::format("The values that are {} in {}", kRedacted, to.string()));
+    if (Status taken = is_description ? take_public_system(clean) : Status(); !taken.ok()) return taken;
+    if (!files_.is_shipped() && file.kind != Private::kData && clean.size() < kSmallFileBytes &&
+        Redactor::has_credential(clean))
+      contents_.notes.push_back(fmt::format("{} seems to have a credential, which was kept", to.string()));
+    if (Status written = write_file(to, clean); !written.ok()) return written;
+    keep_executable(file.from, draft_ / to);
+    return {};
+  }
+
   Status write_files(const Redactor& redactor) {
-    bool lacks_application = false;
-    for (const auto& [to, file] : files_) {
-      // The rest of a project is too much to list.
-      const bool is_named =
-          file.kind != Private::kApplication || kind_of(file.from) || !is_within(to, place_of(outside_));
-      lacks_application = lacks_application || (is_left_out(file) && !is_named);
-      if (is_left_out(file) && is_named && !file.is_unrelated())
+    const fs::path project = files_.place_of_outside();
+    bool lacks_project = false;
+    for (const auto& [to, file] : files_.all()) {
+      if (!files_.is_left_out(file)) {
+        if (Status copied = copy_file(to, file, redactor); !copied.ok()) return copied;
+      } else if (file.kind == Private::kApplication && !kind_of(file.from) && is_within(to, project)) {
+        lacks_project = true;  // The ordinary files of a project are too many to list.
+      } else if (!file.is_unrelated()) {
         contents_.missing.push_back(
             fmt::format("{}, which was left out (--with {})", to.string(), to_text(*file.kind)));
-      if (is_left_out(file)) continue;
-      if (Status small = check_size(file.from, kFileMibMax); !small.ok()) return small;
-      Result<std::string> text = os::read_file(file.from, kFileMibMax << 20U);
-      if (!text.ok()) return invalid_argument(text.error().message);
-      if (file.from == yaml_ && !with_.contains(Private::kCommands))
-        text = print_without_commands(read_yaml(system_->text, "").value().value);
-      std::string clean = redactor.clean_file(*text);
-      if (file.kind == Private::kData && clean != *text) {
-        contents_.missing.push_back(
-            fmt::format("{}, which was left out because it has a secret", to.string()));
-        continue;
       }
-      if (clean != *text)
-        contents_.missing.push_back(fmt::format("The values that are {} in {}", kRedacted, to.string()));
-      if (Status taken = file.from == yaml_ ? take_public_system(clean) : Status(); !taken.ok()) return taken;
-      if (!is_included_ && file.kind != Private::kData && clean.size() < kSmallFileBytes &&
-          Redactor::has_credential(clean))
-        contents_.notes.push_back(fmt::format("{} seems to have a credential, which was kept", to.string()));
-      if (Status written = write_file(to, clean); !written.ok()) return written;
-      std::error_code ignored;  // Ignored: the file is ours.
-      if ((fs::status(file.from, ignored).permissions() & fs::perms::owner_exec) != fs::perms::none)
-        fs::permissions(draft_ / to, fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec,
-                        fs::perm_options::add, ignored);
     }
-    if (lacks_application)
-      contents_.missing.push_back(
-          fmt::format("The application's other files, in {}", place_of(outside_).string()));
+    if (lacks_project)
+      contents_.missing.push_back(fmt::format("The application's other files, in {}", project.string()));
     for (const SystemNeed& need : system_ ? system_->needs : std::vector<SystemNeed>()) {
       const Words words = env::words_without_node(*system_, run_.plan.system);
       contents_.missing.push_back(
@@ -419,13 +218,10 @@ class Exporter {
     return {};
   }
 
-  /// The steps are then made from what the receiver has.
+  /// Points the exported system.yaml at the exported files. It then replaces the run's description, so that
+  /// the script and the steps show only what the receiver has.
   Status take_public_system(std::string& yaml) {
-    for (const std::string& written : paths_) {
-      if (const fs::path path = normal(origin_ / written);
-          !is_within(path, origin_) || fs::path(written).is_absolute())
-        yaml = with_path(std::move(yaml), written, place_of(path).lexically_relative(env::kSystemCopy));
-    }
+    for (const auto& [written, path] : files_.moved_paths()) yaml = with_path(std::move(yaml), written, path);
     Result<SystemDescription> system = parse_system(yaml, "system.yaml");
     if (!system.ok())
       return invalid_argument(
@@ -455,7 +251,13 @@ class Exporter {
     for (auto& [id, request] : run_.requests) redactor.clean(request);
     for (report::FaultRecord& fault : run_.faults) redactor.clean(fault.call);
     for (auto& [name, value] : run_.plan.system.options) value = redactor.clean_file(value);
-    // The other flags name the sender's own machines and clusters.
+    clean_command();
+    return {};
+  }
+
+  /// Makes the command that repeats the run fit the export.
+  void clean_command() {
+    // The flags that follow --plan name the sender's own machines and clusters.
     std::vector<std::string>& repeat = run_.info.repeat;
     const bool is_attached = run_.is_attached();
     repeat.erase(std::ranges::find(repeat, "--plan"), repeat.end());
@@ -466,7 +268,6 @@ class Exporter {
       repeat.insert(repeat.end(), {"--env", run_.info.environment});
     if (was_in_guest) repeat.insert(repeat.end(), {"--seed", std::to_string(run_.info.seed)});
     run_.info.command = repeat;
-    return {};
   }
 
   Status write_plan_and_report(const Redactor& redactor) {
@@ -483,12 +284,13 @@ class Exporter {
   }
 
   [[nodiscard]] std::map<std::int64_t, Value> public_calls() const {
+    // A request would give away the private command or value that it was made from.
+    if (lacks_commands() || lacks_values()) return {};
     std::map<std::int64_t, Value> kept;
     for (auto [position, calls] : calls_) {
-      const bool is_private = lacks_commands() || lacks_values();
-      if (is_private || calls.as_list() == nullptr) continue;
+      if (calls.as_list() == nullptr) continue;
       for (Value& call : *calls.as_list()) {
-        if (!with_.contains(Private::kReplies)) set_detail(call, "reply", "");
+        if (!includes(Private::kReplies)) set_detail(call, "reply", "");
       }
       kept[position] = std::move(calls);
     }
@@ -528,21 +330,19 @@ class Exporter {
   }
 
   Issue issue_of(const std::optional<ShrinkResult>& shrunk, const Redactor& redactor) const {
-    Issue issue{{run_, system_ ? &*system_ : nullptr, public_calls(),
-                 !shrunk                                 ? kFaultsToldMax
-                 : run_.faults.size() <= kRepeatsToldMax ? kRepeatsToldMax
-                                                         : shrunk->faults},
-                shrunk};
+    std::size_t faults_max = kFaultsToldMax;
+    if (shrunk) faults_max = run_.faults.size() <= kRepeatsToldMax ? kRepeatsToldMax : shrunk->faults;
+    Issue issue{{run_, system_ ? &*system_ : nullptr, public_calls(), faults_max}, shrunk};
     for (auto& [position, calls] : issue.scenario.calls) redactor.clean(calls);
-    for (const env::Component& component : application_.components)
+    for (const env::Component& component : files_.application().components)
       issue.images.push_back(fmt::format("{}: {}", component.name,
                                          component.image.empty() ? "built from source" : component.image));
-    if (!with_.contains(Private::kLogs)) return issue;
+    if (!includes(Private::kLogs)) return issue;
     const std::vector<const report::FaultRecord*> faults = issue.scenario.faults();
     issue.log_lines = campaign::unusual_log_lines(run_.directory, run_.history, run_.info.node_names,
                                                   faults.empty() ? Duration() : faults.front()->asked,
                                                   run_.shown_at() + campaign::kLogDelay * 2);
-    // One error may come for each of many files.
+    // One error may come for each of many files, so only two lines of a kind stay.
     std::map<std::string, std::size_t> alike;
     std::erase_if(issue.log_lines, [&](const campaign::LogLine& line) {
       return ++alike[line.shape.substr(0, line.shape.find('"'))] > 2;
@@ -558,32 +358,42 @@ class Exporter {
   }
 
   FailedRun run_;
+  PrivateFiles files_;
+  Contents contents_;
   const fs::path draft_;
   const ExportOptions& options_;
-  std::set<Private> with_;
-  bool is_included_ = false;  ///< Ordeal started a database that comes with it
-  std::map<std::int64_t, Value> calls_;
-  const fs::path origin_;  ///< the system's own folder, which has what the store leaves out
-  fs::path outside_;       ///< the folder of the application's files that are not in it. Empty: all are
-  fs::path yaml_;
-  std::vector<std::string> paths_;  ///< of the application's files, as system.yaml has them
-  std::optional<SystemDescription> system_;
-  env::Application application_;
-  std::map<fs::path, File> files_;  ///< by their places in the export
-  Contents contents_;
+  /// The requests that the client has reported, by the position of their operation in the history.
+  const std::map<std::int64_t, Value> calls_ = campaign::read_requests(run_.directory);
+  std::optional<SystemDescription> system_ = files_.system();  ///< take_public_system replaces it.
 };
+
+Result<Contents> write_draft(FailedRun run, const fs::path& draft, const ExportOptions& options) {
+  // This comes before take_shrunk, because `--system` has named the folder only in the original run.
+  const fs::path origin = run.info.system_folder.empty() ? run.directory / run.plan.system.folder
+                                                         : normal_path(run.info.system_folder);
+  Contents contents;
+  const std::optional<ShrinkResult> shrunk = take_shrunk(run, contents);
+  if (Status allowed = options.verify ? check_verifiable(run) : Status(); !allowed.ok())
+    return allowed.error();
+  if (Status small = check_size(run.directory / campaign::kRequestsFile, kRequestsMibMax); !small.ok())
+    return small.error();
+  Result<PrivateFiles> files = PrivateFiles::of_run(run, origin, draft, options.with);
+  if (!files.ok()) return files.error();
+  return Exporter(std::move(run), *std::move(files), std::move(contents), draft, options).write(shrunk);
+}
 
 }  // namespace
 
 Result<Contents> export_run(FailedRun run, const fs::path& folder, const ExportOptions& options) {
   std::error_code error;
-  const fs::path target = fs::weakly_canonical(normal(fs::absolute(folder)), error);
+  const fs::path target = fs::weakly_canonical(normal_path(fs::absolute(folder)), error);
   if (fs::exists(target, error) && !(fs::is_directory(target, error) && fs::is_empty(target, error)))
     return invalid_argument(
         fmt::format("{} exists already. Remove it, or name another folder with --output", folder.string()));
+  // The draft lies beside the target, so that a rename can make the whole folder appear at once.
   const fs::path draft = target.parent_path() / fmt::format(".export-{}", ::getpid());
   if (Status made = os::make_folder(draft); !made.ok()) return invalid_argument(made.error().message);
-  Result<Contents> contents = Exporter(std::move(run), draft, options).write();
+  Result<Contents> contents = write_draft(std::move(run), draft, options);
   if (contents.ok()) fs::rename(draft, target, error);
   if (contents.ok() && error) contents = os::path_error("write", target, error.value());
   fs::remove_all(draft, error);

@@ -1,4 +1,4 @@
-ordeal_test(reproduce_test SOURCES redactor_test.cc DEPS ordeal::reproduce)
+ordeal_test(reproduce_test SOURCES private_files_test.cc redactor_test.cc DEPS ordeal::reproduce ordeal::test_support)
 ordeal_add_test(NAME reproduce_symptoms_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/symptoms_test.py)
 set_tests_properties(reproduce_symptoms_test PROPERTIES LABELS unit TIMEOUT 60)
 if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
