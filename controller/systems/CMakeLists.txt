@@ -30,8 +30,10 @@ ordeal_library(systems
 ordeal_library(command_client
   HEADERS commands/command_assertions.h commands/command_client.h commands/command_shell.h commands/container_shell.h commands/databases.h
           commands/found_marks.h commands/race_commands.h commands/reader.h commands/row_changes.h commands/row_values.h commands/sql.h commands/sql_reader.h commands/tables.h
+          commands/place_names.h commands/stated_places.h commands/survey.h
   SOURCES commands/command_assertions.cc commands/command_client.cc commands/command_shell.cc commands/container_shell.cc commands/databases.cc
           commands/found_marks.cc commands/race_commands.cc commands/row_changes.cc commands/row_values.cc commands/sql.cc commands/sql_reader.cc commands/tables.cc
+          commands/place_names.cc commands/stated_places.cc commands/survey.cc
           commands/mongo_reader.cc commands/mysql_reader.cc commands/postgres_reader.cc commands/redis_reader.cc commands/sqlite_reader.cc
   DEPS ordeal::systems
   PRIVATE_DEPS ordeal::formats ordeal::supervisor_assertion Boost::json)
