@@ -29,9 +29,12 @@ void judge_shares(const RoundFacts& facts, Decision& decision);
 // planned_changes.cc
 /// A planned change must end, and that of a rolling Deployment must lose no request.
 void judge_changes(const RoundFacts& facts, Decision& decision);
+
+// placement.cc
 /// Shows the outage after a fault at a machine or a zone that had all replicas of a component.
 void judge_placement(const RoundFacts& facts, Decision& decision);
 
+// change_words.cc
 /// Adds a violation to the finding. `hint` names the setting that usually causes it.
 void add_hinted(Witness witness, const std::string& hint, Finding& finding);
 
