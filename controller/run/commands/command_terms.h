@@ -14,7 +14,7 @@ inline constexpr const char* kWriteCommand = "write";
 inline constexpr const char* kTestCommand = "test";
 inline constexpr const char* kFootprintsChecker = "footprints";
 inline constexpr const char* kTestChecker = "test-command";
-inline constexpr const char* kRaces = "races";  ///< both
+inline constexpr const char* kRaces = "races";  ///< This is both the workload and its checker.
 inline constexpr const char* kCheckCommand = "check";
 
 // Further requests. A write without a value gets a mark that nobody counts.
@@ -23,8 +23,8 @@ inline constexpr const char* kSetUpAgain = "setup-again";
 inline constexpr const char* kTryRead = "try-read";
 inline constexpr const char* kCountMarks = "count-marks";
 inline constexpr const char* kReach = "reach";
-// Of races. The key is the name of a request.
-/// Runs its `before`, and remembers what the stores hold then.
+// The workload `races` sends these. The key of each is the name of a request.
+/// Runs the request's `before`, and remembers what the stores hold then.
 inline constexpr const char* kBeginPlay = "begin-play";
 inline constexpr const char* kSendRequest = "request";
 /// Tells what has changed since kBeginPlay.
@@ -47,27 +47,27 @@ inline constexpr std::string_view kControlResult = "control";
 /// The place that stands for the output of `read`.
 inline constexpr const char* kReadPlace = "read";
 
-/// In a round's anomalies, although it does not fail the round.
+/// A round lists this among its anomalies, although it does not fail the round.
 inline constexpr const char* kDiffers = "differs";
 // Values of a column, beside its own texts.
 inline constexpr const char* kNull = "null";
 inline constexpr const char* kNotNull = "not null";
-/// Stands between the values of a write's rows, if they have several.
+/// This stands between the values of a write's rows, if they have several.
 inline constexpr const char* kValueSeparator = " | ";
 
 // Kinds of places, in a count. In any other place, a wrong count is a violation.
-/// It may be a cache, so a wrong count only differs.
+/// The place may be a cache, so a wrong count only differs.
 inline constexpr const char* kSoftPlace = "soft";
-/// Its rows leave by design, so they are not counted.
+/// The place's rows leave by design, so they are not counted.
 inline constexpr const char* kExpiringPlace = "expiring";
-/// It may be a log, so a further row only differs. That is so unless all places are of this kind.
+/// The place may be a log, so a further row only differs, unless all places are of this kind.
 inline constexpr const char* kLenientPlace = "lenient";
 
 /// A mark is a prefix of the run, and then the write's number from 1 on, with this many digits.
 inline constexpr std::size_t kMarkDigits = 7;
 inline constexpr std::int64_t kMarksMax = 9'999'999;
 
-/// 0: these are not the digits of a mark.
+/// Returns 0 if these are not the digits of a mark.
 [[nodiscard]] constexpr std::int64_t mark_number(std::string_view digits) {
   std::int64_t number = 0;
   for (const char digit : digits) {
@@ -88,7 +88,8 @@ inline constexpr std::int64_t kMarksMax = 9'999'999;
          (has_own_workload(plan) && plan.system.level == kTestChecker);
 }
 
-/// The name under `commands` of what sends this request. That of its step before has kBeforeSuffix behind it.
+/// Returns the name under `commands` of what sends this request. The name of its step `before` also has
+/// kBeforeSuffix.
 [[nodiscard]] inline std::string request_command(const std::string& request) {
   return request == kWriteCommand ? request : "requests." + request;
 }

@@ -28,7 +28,8 @@ void CommandWatch::ask(std::string_view f, Value value, Duration timeout, Now no
 }
 
 void CommandWatch::ask_at(NodeId node, Op request, Duration timeout, Now now, RunOutput& output) {
-  ORDEAL_CHECK(!std::exchange(is_asking_, true));
+  ORDEAL_CHECK(!is_asking_);
+  is_asking_ = true;
   own_.send({std::move(request), node, Purpose::kProbe, timeout}, now, output);
 }
 
@@ -62,10 +63,10 @@ void CommandWatch::settle(bool has_waited, MonotonicTime now, RunOutput& output)
 }
 
 void CommandWatch::set_up(Now now, RunOutput& output) {
-  if (!setups_.is_open() || is_fault_active_ || now.monotonic < next_setup_ ||
-      std::exchange(is_setting_up_, true))
-    return;
-  // One that hangs on a dead connection must not use up the time to recover, but a slow one must get through.
+  if (!setups_.is_open() || is_fault_active_ || now.monotonic < next_setup_ || is_setting_up_) return;
+  is_setting_up_ = true;
+  // A `setup` that hangs on a dead connection must not use up the time to recover, but a slow one must get
+  // through. So the timeout grows with the wait.
   const Duration first = std::max(examiner_timeout(plan_), setup_length_.value_or(Duration()) * 4);
   const Duration waited = load_start_ ? now.monotonic - healed_at_ : Duration();
   const Duration timeout = setup_length_ ? first + waited : plan_.system.start_timeout;
@@ -79,6 +80,7 @@ void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime
   const std::string error = terminal_text(reply.completion.error, 500);
   if (succeeded && !setup_length_) setup_length_ = now - reply.request.sent;
   if (!succeeded) next_setup_ = now + kSetUpRest;
+  // A call that met a fault does not show whether `setup` has recovered.
   if (!is_quiet_since(reply.request.sent)) return;
   setups_.answered(reply.request.node, succeeded);
   if (!has_setup_) return setups_.close();
@@ -118,12 +120,13 @@ bool CommandWatch::run_starting(Now now, RunOutput& output) {
 
 void CommandWatch::begin_recovery(MonotonicTime now) {
   healed_at_ = setup_timed_from_ = now;
-  // A control has a heal for each of the run's calls.
+  // A control has a heal for each call of `setup` in the run, so one call for each is enough.
   if (has_setup_) setups_.repeat(one_node_is_enough() || plan_.control);
   progress_ = Progress::kOpen;
   healed();
 }
 
+/// A control has no faults, but runs `setup` when the run did, because `setup` itself may destroy data.
 void CommandWatch::follow_control(const ControlPlan& control, MonotonicTime now) {
   if (is_setting_up_ || next_heal_ == control.heals.size() ||
       now < load_start_.value() + control.heals[next_heal_])
@@ -142,7 +145,9 @@ void CommandWatch::watch(Now now, bool no_fault, RunOutput& output) {
         "recovery-time",
         "whether the commands' results recover from each fault, because the next fault came "
         "first and may have cured them. Make the gaps between faults longer");
-  if (std::exchange(is_fault_active_, !no_fault) && no_fault) begin_recovery(now.monotonic);
+  const bool has_healed = is_fault_active_ && no_fault;
+  is_fault_active_ = !no_fault;
+  if (has_healed) begin_recovery(now.monotonic);
   if (is_fault_active_) progress_ = Progress::kOpen;
   take_replies(now.monotonic, output);
   set_up(now, output);

@@ -14,7 +14,7 @@ namespace ordeal {
 
 class CommandWatch : protected ExaminerPart {
  public:
-  /// Since the latest heal.
+  /// How far the commands have recovered since the latest heal.
   enum class Progress : std::uint8_t { kOpen, kSettled, kFailed };
 
   /// All references must outlive this.
@@ -28,17 +28,17 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] virtual bool owns(ClientPool::Slot slot) const { return own_.owns(slot); }
   virtual void ended(ClientPool::Ended ended) { own_.ended(std::move(ended)); }
 
-  /// True: the baseline is over.
+  /// Returns true once the baseline is over.
   [[nodiscard]] bool run_starting(Now now, RunOutput& output);
   /// The baseline has shown that the run can prove nothing, and the tally has the reason.
   [[nodiscard]] bool has_given_up() const { return has_given_up_; }
-  /// To be told after each step, from the beginning of the load on.
+  /// Call this after each step, from the beginning of the load on.
   void watch(Now now, bool no_fault, RunOutput& output);
   /// Each command must work once more, as after a heal.
   void begin_recovery(MonotonicTime now);
   [[nodiscard]] Progress progress() const { return progress_; }
   [[nodiscard]] virtual bool holds_load(MonotonicTime /*now*/) const { return false; }
-  /// After the final recovery. True: it is over.
+  /// Call this after the final recovery, until it returns true.
   [[nodiscard]] virtual bool run_final(MonotonicTime now) = 0;
   /// While this is set, no further request begins.
   void set_resting(bool rests) { rests_ = rests; }
@@ -47,7 +47,7 @@ class CommandWatch : protected ExaminerPart {
 
  protected:
   [[nodiscard]] virtual bool run_baseline(Now now, RunOutput& output) = 0;
-  /// During the load and after it, also while a fault is active.
+  /// This is called during the load and after it, also while a fault is active.
   virtual void run_due(Now now, RunOutput& output) = 0;
   virtual void healed() = 0;
   virtual void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) = 0;
@@ -63,7 +63,7 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] bool is_quiet_since(MonotonicTime time) const {
     return !is_fault_active_ && time >= healed_at_;
   }
-  /// An entry node that has served, and another one each time.
+  /// Returns the entry nodes that have served, in turn.
   [[nodiscard]] NodeId next_entry();
   /// Whether the time for a recovery has not begun yet.
   [[nodiscard]] bool is_starting(MonotonicTime now) const {
@@ -73,19 +73,20 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] bool lacks_a_node() const;
   /// Whether a command need not work again at as many nodes as before.
   [[nodiscard]] bool one_node_is_enough() const { return plan_.expect_every_node == false || lacks_a_node(); }
-  /// Records a call of `setup` or `read`. `is_overdue`: the command has not recovered.
+  /// Records a call of `setup` or `read`. It is overdue if the command has not recovered in time.
   void record_call(const char* command, const ExaminerClients::Request& request, std::string error,
                    bool is_overdue, MonotonicTime now, RunOutput& output);
   void give_up(std::string_view code, std::string text);
-  /// Ends the wait after a heal. `has_waited`: the time until now counts as recovery.
+  /// Ends the wait after a heal. With `has_waited`, the time until now counts as recovery.
   void settle(bool has_waited, MonotonicTime now, RunOutput& output);
 
   Recorder& recorder_;
   Progress progress_ = Progress::kSettled;
   MonotonicTime healed_at_;
   MonotonicTime rest_until_;
-  MonotonicTime starts_until_;  ///< after a restart that the plan did not ask for
-  NodeId asked_;                ///< by `ask`. Another node takes its place after a request that fails
+  /// A node may be starting until then, after a restart that the plan did not ask for.
+  MonotonicTime starts_until_;
+  NodeId asked_;  ///< `ask` sends to this node. Another one takes its place after a request that fails.
 
  private:
   void take_replies(MonotonicTime now, RunOutput& output);
@@ -105,11 +106,11 @@ class CommandWatch : protected ExaminerPart {
   MonotonicTime next_setup_;
   MonotonicTime setup_timed_from_;
   std::optional<MonotonicTime> load_start_;
-  std::size_t next_heal_ = 0;             ///< of a control
-  std::optional<Duration> setup_length_;  ///< in the baseline
+  std::size_t next_heal_ = 0;             ///< This indexes the heals of a control.
+  std::optional<Duration> setup_length_;  ///< `setup` took this long in the baseline.
 };
 
-/// `connections`: those between the components, as the run learns them.
+/// `connections` are those between the components, and grow as the run learns them.
 [[nodiscard]] std::unique_ptr<CommandWatch> make_mark_counts(const ExaminerPart& part, ClientPool& pool,
                                                              Recorder& recorder, FaultRunner& faults,
                                                              const Dependencies& connections);

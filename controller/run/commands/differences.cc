@@ -23,8 +23,8 @@ const Value::Map& members_of(const Value& value) {
   return value.as_map() != nullptr ? *value.as_map() : none;
 }
 
-/// Of a list of [first, last, count or value]: the entry of each write up to `last`, by its number. Null: it
-/// has none.
+/// Expands a list of [first, last, count or value] to the entry of each write up to `last`, by its number.
+/// The entry is null if the list lacks the write.
 std::vector<const Value*> entries_of_runs(const Value& runs, std::int64_t last) {
   std::vector<const Value*> entries(last + 1);
   for (const Value& run : runs.as_list() != nullptr ? std::span(*runs.as_list()) : std::span<const Value>()) {
@@ -92,7 +92,7 @@ void Differences::add_baseline(const Value& answer, Duration began) {
         place.writes[n] = {began, count_in_text(count_in_entry(counts[n]))};
     }
     for (const auto& column : members_of(answer.member("values").member(each.first)))
-      series_[{each.first, column.first}];
+      series_.try_emplace({each.first, column.first});
   }
   for (auto& [key, series] : series_) {
     const auto& [place, column] = key;
@@ -142,6 +142,7 @@ void Differences::learn_values(const std::string& place, Duration still_since) {
     Series& series = at->second;
     if (series.is_stated) continue;
     const bool agrees = are_all(series.latest, series.latest.front()) && series.changed <= still_since;
+    // A column whose values differ, such as an id, can still be checked for being set.
     series.usual = agrees ? series.latest.front() : kNotNull;
     series.is_compared = agrees || std::ranges::none_of(series.latest, has_null);
   }
@@ -157,6 +158,8 @@ void Differences::learn(const Footprints::Counts& right, const std::set<std::str
     if (rows.is_stated) continue;
     rows.only_surplus = lenient.contains(name);
     rows.usual = std::to_string(common.contains(name) ? common.at(name) : 0);
+    // Footprints checks the counts of `right`. This class takes the others: a surplus in a log, the count in
+    // a cache, and a row where the baseline left none.
     const bool is_soft_count = place.kind == kSoftPlace && common.contains(name) && !right.contains(name);
     const bool is_empty = !right.contains(name) && are_all(rows.latest, "0");
     rows.is_compared =
@@ -177,6 +180,7 @@ void Differences::complete_request(Value::Map& request) const {
   }
   for (const auto& [key, series] : series_) {
     if (series.is_compared) watched.insert(key.first);
+    // For a listed column, the client only tells whether it is null, which keeps the answer small.
     if (!key.second.empty() && values.contains(key.first) &&
         (!series.is_compared || series.usual == kNotNull))
       values[key.first].as_list()->emplace_back(key.second);
@@ -189,8 +193,11 @@ void Differences::complete_request(Value::Map& request) const {
 
 void Differences::follow_faults(bool is_active, Duration now) {
   if (std::exchange(is_fault_active_, is_active) == is_active) return;
-  if (is_active) faults_.push_back({now});
-  if (!is_active) faults_.back().healed = now;
+  if (is_active) {
+    faults_.push_back({now});
+  } else {
+    faults_.back().healed = now;
+  }
 }
 
 void Differences::compare(const Key& key, const Seen& found, Duration began) {
@@ -201,14 +208,20 @@ void Differences::compare(const Key& key, const Seen& found, Duration began) {
     const bool is_usual =
         series.only_surplus ? count_in_text(value) <= count_in_text(series.usual) : value == series.usual;
     const auto odd = series.odd.find(number);
-    if (is_usual) newest_usual = std::max(newest_usual, footprints_.write(number).began);
-    if (is_usual && odd != series.odd.end()) series.passing.insert(series.odd.extract(odd).mapped().value);
-    if (is_usual) continue;
+    if (is_usual) {
+      newest_usual = std::max(newest_usual, footprints_.write(number).began);
+      if (odd == series.odd.end()) continue;
+      // The write has come right, so its earlier value was only a stage, such as "pending".
+      series.passing.insert(odd->second.value);
+      series.odd.erase(odd);
+      continue;
+    }
     const auto before = place.writes.find(number);
     const bool was_usual = before != place.writes.end() && (key.second.empty() || before->second.second > 0);
-    series.odd.try_emplace(number, Odd{"", was_usual ? std::optional(before->second.first) : std::nullopt})
-        .first->second.value = value;
+    if (odd == series.odd.end() && was_usual) series.odd[number].last_usual = before->second.first;
+    series.odd[number].value = value;
   }
+  // A write is not just late if it has had the usual value before, or if a later write has overtaken it.
   for (auto& [number, odd] : series.odd) {
     if (!odd.dated &&
         (odd.last_usual || newest_usual >= footprints_.write(number).ended + kValueOvertakenAfter))
@@ -231,7 +244,8 @@ void Differences::add_count(const Value& answer, Duration began) {
         counts.emplace_back(n, count_in_entry(entries[n]));
     }
     const Value& columns = answer.member("values").member(name);
-    for (const auto& column : members_of(columns)) series_[{name, column.first}];
+    for (const auto& column : members_of(columns)) series_.try_emplace({name, column.first});
+    // The count of rows has the empty column, so the series of the place's columns follow it in the map.
     auto at = series_.try_emplace({name, ""}, Series{"0"}).first;
     if (at->second.is_compared) compare(at->first, Seen(counts.begin(), counts.end()), began);
     for (++at; at != series_.end() && at->first.first == name && place.has_values; ++at) {
@@ -286,7 +300,7 @@ std::pair<Duration, Duration> Differences::span_of(const Key& key, std::int64_t 
       faults_, [&](const Fault& each) { return each.healed + kValueOvertakenAfter > write.began; });
   if (odd.dated && (next == faults_.end() || places_.at(key.first).first_counted < next->began))
     return {write.began, *odd.dated};
-  // No count tells when, so it is the nearest fault's.
+  // No count tells when it came about, so it is put down to the nearest fault.
   return {write.began, next == faults_.end() ? write.ended
                                              : std::max(write.ended, next->began + kValueOvertakenAfter / 2)};
 }

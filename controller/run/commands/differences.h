@@ -9,18 +9,19 @@ namespace ordeal {
 
 class Differences {
  public:
-  /// It must outlive this, and gets each count first.
+  /// `footprints` must outlive this, and must get each count before this does.
   explicit Differences(const Footprints& footprints) : footprints_(footprints) {}
 
   // Each `answer` is that of a count, and `began` is when it was asked for.
 
   void add_baseline(const Value& answer, Duration began);
-  /// When a value, or a count in a place that may be a cache, last changed. None: there are no such.
+  /// Returns when a value last changed, or a count in a place that may be a cache. Returns nothing if there
+  /// is neither.
   [[nodiscard]] std::optional<Duration> baseline_changed() const;
-  /// Why the baseline's writes do not have what the user has stated. Empty: they do.
+  /// Returns how the baseline's writes differ from what the user has stated, or an empty text.
   [[nodiscard]] std::string unmet_statement() const;
-  /// Ends the baseline. `lenient`: the places of the footprint in which a further row only differs. Columns
-  /// that have changed after `still_since` are not learned.
+  /// Ends the baseline. In the `lenient` places of the footprint, a further row only differs. Columns that
+  /// have changed after `still_since` are not learned.
   void learn(const Footprints::Counts& right, const std::set<std::string>& lenient, Duration still_since);
 
   /// Adds the members `watched` and `values` to the request for a count. Requires: learn().
@@ -31,41 +32,44 @@ class Differences {
 
   /// How many differences there are now.
   [[nodiscard]] std::int64_t count_all() const;
-  /// Those of the writes up to this time that no later write has overtaken, so that they may still go away.
+  /// Counts the differences of the writes up to this time that no later write has overtaken, because those
+  /// may still go away.
   [[nodiscard]] std::int64_t count_pending(Duration time) const;
   /// The writes that differ in the output of `read`.
   [[nodiscard]] std::vector<std::int64_t> marks_to_read() const;
   [[nodiscard]] bool is_soft(const std::string& place) const;
-  /// The value of the line kDifferences, without the places that were not counted from `since` on. Nil:
-  /// nothing differs or varies. `recovery` is expect.recovery.
+  /// Returns the value of the line kDifferences, or nil if nothing differs or varies. It leaves out the
+  /// places that were not counted from `since` on. `recovery` is expect.recovery.
   [[nodiscard]] Value conclude(Duration since, Duration recovery) const;
 
  private:
   /// A place and a column. The empty column is the count of rows.
   using Key = std::pair<std::string, std::string>;
+  /// What one write has in place of the usual value.
   struct Odd {
     std::string value;
     std::optional<Duration> last_usual;
-    std::optional<Duration> dated = {};  ///< when it was first seen to be more than late
+    std::optional<Duration> dated = {};  ///< From then on, it was known not to be just late.
   };
+  /// What all writes have left at one key.
   struct Series {
     std::string usual = kNull;
     bool is_stated = false;
     bool is_compared = true;
     bool only_surplus = false;
-    std::set<std::string> passing = {};    ///< values that some write has had before the usual one
-    std::map<std::int64_t, Odd> odd = {};  ///< by the write's number
-    // Of the baseline.
+    std::set<std::string> passing = {};    ///< Some write has had these before the usual value.
+    std::map<std::int64_t, Odd> odd = {};  ///< The key is the write's number.
+    // These have the baseline's values in its latest count, and when they last changed.
     std::vector<std::string> latest = {};
     Duration changed = {};
   };
   struct Place {
     std::string kind;
-    bool has_values = false;  ///< they are compared
+    bool has_values = false;  ///< Its values are compared.
     std::optional<Duration> first_counted;
     Duration counted;
-    std::map<std::int64_t, std::pair<Duration, std::int64_t>>
-        writes;  ///< when each was last counted, and its rows
+    /// For each write, this has when it was last counted, and how many rows it had.
+    std::map<std::int64_t, std::pair<Duration, std::int64_t>> writes;
   };
   struct Fault {
     Duration began;
@@ -79,10 +83,11 @@ class Differences {
   void learn_values(const std::string& place, Duration still_since);
   void compare(const Key& key, const Seen& found, Duration began);
   [[nodiscard]] bool is_missing(const Key& key, const Odd& odd) const;
-  /// The time in which it came about.
+  /// Returns the period in which the write's difference came about, so that a round can be blamed.
   [[nodiscard]] std::pair<Duration, Duration> span_of(const Key& key, std::int64_t number) const;
+  /// Whether the write's difference came about too far from every fault to be caused by one.
   [[nodiscard]] bool is_far(const Key& key, std::int64_t number, Duration recovery) const;
-  /// Whether the value of these writes needs no fault.
+  /// Whether these writes would have their value without any fault too.
   [[nodiscard]] bool is_natural(const Key& key, const std::vector<std::int64_t>& numbers,
                                 Duration recovery) const;
 

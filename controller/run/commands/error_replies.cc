@@ -14,7 +14,7 @@ namespace {
 
 using ReplyWords = std::set<std::string>;
 
-/// Each may be a part of a word, as in `errorMessage`.
+/// A stem may be a part of a longer word, as in `errorMessage`.
 constexpr std::array kErrorStems = {"error",  "exception", "fail",     "fatal",   "faultcode",   "denied",
                                     "refuse", "reject",    "invalid",  "timeout", "unavailable", "cannot",
                                     "couldn", "unable",    "exceeded", "starting"};
@@ -23,7 +23,8 @@ constexpr std::array kSuccessNames = {"ok", "success", "successful", "succeeded"
 /// After a name such as `errors`, these say that there was none.
 constexpr std::array kNoErrorValues = {"null", "none", "nil", "false", "0"};
 
-/// In their order and in lower case. An empty text, list or object becomes the word "null".
+/// Returns the words in their order and in lower case. An empty text, list or object becomes the word "null",
+/// so that `"errors": []` states no error.
 std::vector<std::string> words_of_reply(const std::string& reply) {
   std::string text = ascii_lower(reply);
   for (const char* empty : {"\"\"", "''", "[]", "{}"}) text = replace_all(text, empty, " null ");
@@ -35,15 +36,16 @@ std::vector<std::string> words_of_reply(const std::string& reply) {
 bool states_error(const std::string& word, const std::string& next) {
   const bool is_number = !next.empty() && next.find_first_not_of("0123456789") == std::string::npos;
   const auto has = [&](const char* stem) { return word.find(stem) != std::string::npos; };
-  if (has("timeout") && is_number) return false;  // That is a setting.
+  if (has("timeout") && is_number) return false;  // A number shows a setting, not an error.
   if (word.starts_with("err") || std::ranges::any_of(kErrorStems, has))
     return std::ranges::count(kNoErrorValues, next) == 0;
   if (std::ranges::count(kStatusNames, word) > 0)
     return is_number && next.size() == 3 && (next[0] == '4' || next[0] == '5');
-  return std::ranges::count(kSuccessNames, word) > 0 ? next == "false" : word == "could" && next == "not";
+  if (std::ranges::count(kSuccessNames, word) > 0) return next == "false";
+  return word == "could" && next == "not";
 }
 
-/// Each with the word that follows it, so that `"error": "busy"` differs from `"error": "ok"`.
+/// Returns each error with the word that follows it, so that `"error": "busy"` differs from `"error": "ok"`.
 ReplyWords stated_errors(const std::string& reply) {
   const std::vector<std::string> words = words_of_reply(reply);
   ReplyWords errors;
@@ -57,14 +59,15 @@ ReplyWords stated_errors(const std::string& reply) {
   return errors;
 }
 
-/// Those that all replies of the baseline have.
+/// Returns the words that all replies of the baseline have, which is how the system says that a write
+/// succeeded.
 ReplyWords words_of_success(const Footprints& footprints, const WriteReplies& replies) {
   std::optional<ReplyWords> common;
   for (const auto& [number, reply] : replies) {
     if (number > footprints.last_of_baseline()) break;
     const std::vector<std::string> words = words_of_reply(reply);
     if (!common) common.emplace(words.begin(), words.end());
-    // A date changes during the run.
+    // Words with digits are left out, because even a date changes during the run.
     std::erase_if(*common, [&](const std::string& word) {
       return std::ranges::count(words, word) == 0 || word.find_first_of("0123456789") != std::string::npos;
     });
@@ -77,6 +80,7 @@ ReplyWords words_of_success(const Footprints& footprints, const WriteReplies& re
 std::vector<std::int64_t> find_refused_writes(const Footprints& footprints, const WriteReplies& replies) {
   std::set<std::int64_t> missing;
   for (const Footprints::WrongWrite& wrong : footprints.wrong()) {
+    // A write that was once seen whole was not refused, whatever its reply says.
     if (wrong.defect != Footprints::Defect::kDoubled && !wrong.last_seen) missing.insert(wrong.number);
   }
   struct Fates {
@@ -85,8 +89,13 @@ std::vector<std::int64_t> find_refused_writes(const Footprints& footprints, cons
   };
   std::map<std::string, Fates> by_error;
   for (const auto& [number, reply] : replies) {
-    for (const std::string& error : stated_errors(reply))
-      ++(missing.contains(number) ? by_error[error].missing : by_error[error].arrived);
+    for (const std::string& error : stated_errors(reply)) {
+      if (missing.contains(number)) {
+        ++by_error[error].missing;
+      } else {
+        ++by_error[error].arrived;
+      }
+    }
   }
   const ReplyWords success = words_of_success(footprints, replies);
   std::vector<std::int64_t> refused;

@@ -14,7 +14,7 @@ namespace ordeal {
 /// What each acknowledged write printed, by its number.
 using WriteReplies = std::map<std::int64_t, std::string>;
 
-/// The missing writes whose replies state an error that those of the arrived writes do not.
+/// Returns the missing writes whose replies state an error that the replies of the arrived writes do not.
 [[nodiscard]] std::vector<std::int64_t> find_refused_writes(const Footprints& footprints,
                                                             const WriteReplies& replies);
 

@@ -16,7 +16,7 @@ namespace {
 constexpr Duration kOvertakenAfter = seconds(1);
 constexpr std::size_t kMarksPerReadMax = 200;
 
-/// Of a count: these writes have left so many marks each.
+/// A count says that the writes from `first` to `last` have left `count` marks each.
 struct MarkRun {
   std::int64_t first = 0;
   std::int64_t last = -1;
@@ -97,6 +97,7 @@ void Footprints::add(const Op& event, std::size_t position) {
   for (const auto& [name, right] : right_) date_cells(places_[name], right, event.time);
 }
 
+/// The replies of these writes state an error, so they no longer count as acknowledged.
 void Footprints::add_refusals(const Op& line) {
   for (const Value& each : detail_list(line.value, "writes")) {
     const std::int64_t* number = each.as_int();
@@ -106,6 +107,7 @@ void Footprints::add_refusals(const Op& line) {
 }
 
 void Footprints::add_control(const Op& line) {
+  // What the user has stated holds, whatever the control shows.
   if (is_stated_) return;
   for (const auto& [place, right] : right_) {
     const auto* const name = std::ranges::find(kHabitNames, detail_text(line.value.member("places"), place));
@@ -156,7 +158,7 @@ void Footprints::add_count(const Op& line) {
       for (std::int64_t n = std::max<std::int64_t>(run.first, 1); n <= std::min(run.last, last_number());
            ++n) {
         Cell& cell = place.cells[n - 1];
-        // A stale replica may hide a mark for a moment.
+        // A mark that comes back has not left, because a stale replica may hide it for a moment.
         if (right == right_.end() || run.count >= right->second) {
           cell.left_without_fault = false;
         } else if (cell.count > run.count && cell.counted >= quiet_since) {
@@ -170,6 +172,8 @@ void Footprints::add_count(const Op& line) {
   }
 }
 
+/// Decides since when each cell is wrong. A surplus is wrong at once, and so is a mark that has left. A mark
+/// that has never come is wrong only once a later write has overtaken it.
 void Footprints::date_cells(Place& place, std::int64_t right, Duration now) {
   for (std::size_t i = 0; i < place.cells.size(); ++i) {
     if (place.cells[i].count >= right) place.newest_right = std::max(place.newest_right, writes_[i].began);
@@ -273,6 +277,7 @@ Habit Footprints::own_habit(const std::string& place) const {
     if (here.count < right && !here.wrong_since) ++trailing;
   }
   if (has_dropped_baseline(place)) {
+    // A window drops only writes that are older than all which it keeps.
     const bool is_in_order = !oldest_kept || newest_dropped <= *oldest_kept + kOvertakenAfter;
     const bool is_page = place == kReadPlace && seems_window(place);
     return (is_in_order || is_page) && !has_doubled ? Habit::kDropsOldest : Habit::kErrs;
@@ -342,6 +347,7 @@ std::optional<Footprints::WrongWrite> Footprints::judge(std::int64_t number, con
   std::optional<WrongWrite> lacking;
   for (const auto& [place, right] : checked) {
     const Cell& here = cell(place, number);
+    // A write is judged only if every place has counted it since it ended.
     if (!here.count || here.counted < its.ended) return std::nullopt;
     has_any = has_any || here.count > 0;
     if (here.count == right || (!here.wrong_since && unfinished_.contains(place))) continue;
@@ -353,6 +359,7 @@ std::optional<Footprints::WrongWrite> Footprints::judge(std::int64_t number, con
       found = WrongWrite{number, Defect::kDoubled, true, from, to, here.last_right};
   }
   if (doubled || !lacking) return doubled;
+  // A write that was not acknowledged may have had no effect at all.
   if (!has_any && !its.is_acknowledged) return std::nullopt;
   lacking->defect = has_any ? Defect::kHalfDone : Defect::kLost;
   lacking->is_violation = its.is_acknowledged || is_atomic_;
@@ -398,6 +405,7 @@ std::vector<std::int64_t> Footprints::marks_to_read(Duration time) const {
                           (write(n).is_acknowledged || here.count > 0);
     if (write(n).complete && (here.counted < std::max(time, write(n).ended) || is_wrong)) marks.push_back(n);
   }
+  // The marks that have waited longest come first, so that the limit starves none.
   std::ranges::stable_sort(marks, {}, [&](std::int64_t n) { return cell(kReadPlace, n).counted; });
   marks.resize(std::min(marks.size(), kMarksPerReadMax));
   // The newest shows that the command still works, and the oldest whether marks expire.

@@ -21,21 +21,21 @@ inline constexpr std::int64_t kTrailingWrites = 3;
 /// What a place does with marks while there is no fault.
 enum class Habit : std::uint8_t {
   kKeeps,
-  kDropsOldest,  ///< as a queue or a capped table does
-  kDropsNewest,  ///< as a first page does
-  kAddsLater,    ///< each write gets more marks than the baseline saw
-  kErrs,         ///< it loses or doubles scattered writes
+  kDropsOldest,  ///< A queue or a capped table does that.
+  kDropsNewest,  ///< A first page does that.
+  kAddsLater,    ///< Each write gets more marks than the baseline saw.
+  kErrs,         ///< It loses or doubles scattered writes.
 };
-/// In a history, by Habit.
+/// A history uses these names, which are in the order of Habit.
 inline constexpr std::array kHabitNames = {"keeps", "drops-oldest", "drops-newest", "adds-later", "errs"};
 
 class Footprints {
  public:
-  using Counts = std::map<std::string, std::int64_t>;  ///< by place
+  using Counts = std::map<std::string, std::int64_t>;  ///< The key is the place.
   enum class Defect : std::uint8_t { kLost, kHalfDone, kDoubled };
 
   struct Write {
-    std::string mark;  ///< empty: no write has this number
+    std::string mark;  ///< It is empty if no write has this number.
     std::size_t invoke = 0;
     std::optional<std::size_t> complete;
     Duration began;
@@ -45,10 +45,10 @@ class Footprints {
   struct WrongWrite {
     std::int64_t number = 0;
     Defect defect = Defect::kLost;
-    bool is_violation = true;  ///< false: half done, with an unknown outcome
-    Duration from;             ///< it went wrong between these two times
+    bool is_violation = true;  ///< It is false for a half-done write with an unknown outcome.
+    Duration from;             ///< It went wrong between `from` and `to`.
     Duration to;
-    std::optional<Duration> last_seen = {};  ///< when it was last right at the place that lacks it
+    std::optional<Duration> last_seen = {};  ///< It was last right then, at the place that lacks it.
   };
 
   /// Takes any event, and its position in the history.
@@ -58,31 +58,34 @@ class Footprints {
   [[nodiscard]] const Write& write(std::int64_t number) const { return writes_.at(number - 1); }
   [[nodiscard]] std::int64_t count_acknowledged() const { return acknowledged_; }
   [[nodiscard]] std::int64_t count_open() const { return open_; }
-  /// The acknowledged write that began last. 0: there is none.
+  /// Returns the acknowledged write that began last, or 0 if there is none.
   [[nodiscard]] std::int64_t newest() const { return newest_; }
-  /// In the latest count, at each place that ever had a mark. A place that did not count it is missing.
+  /// Returns the write's latest count at each place that ever had a mark. A place that did not count it is
+  /// left out.
   [[nodiscard]] Counts counts_of(std::int64_t number) const;
   [[nodiscard]] std::vector<std::string> places() const;
 
-  /// What every acknowledged write has left alike. For the baseline.
+  /// Returns the counts that all acknowledged writes have in common, from which the baseline learns the
+  /// footprint.
   [[nodiscard]] Counts common() const { return common_up_to(last_number()); }
-  /// The same for the baseline's writes, as the latest count has them.
+  /// Returns the counts that the baseline's writes have in common now.
   [[nodiscard]] Counts baseline_now() const { return common_up_to(baseline_); }
   [[nodiscard]] std::int64_t last_of_baseline() const { return baseline_; }
   /// Whether a checked place lacks a write of the baseline.
   [[nodiscard]] bool has_lost_baseline() const;
   [[nodiscard]] bool is_stated() const { return is_stated_; }
-  /// As the history states it. Empty before that.
+  /// Returns the footprint that each write must leave. It is empty until the history states it.
   [[nodiscard]] const Counts& right() const { return right_; }
-  /// `right` without the queues and windows.
+  /// Returns `right` without the queues and windows, whose marks leave by design.
   [[nodiscard]] Counts checked() const;
-  /// Whether it would be one if a mark left it while no fault is active. Requires: `right` has it.
+  /// Whether the place would count as a window once a mark leaves it while no fault is active. Requires:
+  /// `right` has it.
   [[nodiscard]] bool may_be_window(const std::string& place) const;
   /// What this history shows of a place of `right`. Requires: it has no fault, and a final count.
   [[nodiscard]] Habit own_habit(const std::string& place) const;
-  /// What the run's control has shown. Of a place that is not listed, Ordeal can only guess.
+  /// Returns what the run's control has shown. Ordeal can only guess the habit of a place that is not listed.
   [[nodiscard]] const std::map<std::string, Habit>& habits() const { return habits_; }
-  /// As if a control had shown that each place keeps its marks.
+  /// Checks every place, as if a control had shown that each keeps its marks.
   void stop_guessing();
   /// The places beside `right` that hold marks.
   [[nodiscard]] std::vector<std::string> uneven() const;
@@ -90,19 +93,20 @@ class Footprints {
   /// The writes that were acknowledged by this time, and that may still be waiting for work in the
   /// background.
   [[nodiscard]] std::int64_t count_pending(Duration time) const;
-  /// When the first of them began. Requires: there is one.
+  /// Returns when the first pending write began. Requires: there is one.
   [[nodiscard]] Duration pending_since() const;
-  /// When the newest write was acknowledged that lacks a mark, and no longer just waits. Zero: none does.
+  /// Returns when the newest write was acknowledged that lacks a mark and no longer just waits, or zero if
+  /// there is none.
   [[nodiscard]] Duration newest_loss() const;
   /// The writes that some checked place has not counted from this time on.
   [[nodiscard]] std::int64_t count_unseen(Duration time) const;
   [[nodiscard]] std::vector<WrongWrite> wrong() const;
-  /// With any outcome.
+  /// Counts the writes with the right footprint, whether they were acknowledged or not.
   [[nodiscard]] std::int64_t count_right() const;
-  /// The latest acknowledged write with the right footprint. 0: there is none.
+  /// Returns the latest acknowledged write with the right footprint, or 0 if there is none.
   [[nodiscard]] std::int64_t right_example() const;
-  /// For a `read` that takes one mark at a time: those that it has not counted from `time` on, and then the
-  /// wrong ones.
+  /// Chooses the marks for a `read` that takes one at a time: those that it has not counted from `time` on,
+  /// and the wrong ones.
   [[nodiscard]] std::vector<std::int64_t> marks_to_read(Duration time) const;
 
  private:
@@ -111,12 +115,13 @@ class Footprints {
     std::optional<std::int64_t> count;
     Duration counted;
     std::optional<Duration> last_right;
+    /// It stays unset while a missing mark may only be late.
     std::optional<Duration> wrong_since;
     bool left_without_fault = false;
   };
   struct Place {
-    std::vector<Cell> cells;  ///< like writes_
-    Duration newest_right;    ///< when the latest write began that has ever been right here
+    std::vector<Cell> cells;  ///< They have the same indexes as writes_.
+    Duration newest_right;    ///< The latest write that has ever been right here began then.
   };
 
   [[nodiscard]] Counts common_up_to(std::int64_t last) const;
@@ -132,7 +137,7 @@ class Footprints {
   [[nodiscard]] const Cell& cell(const std::string& place, std::int64_t number) const;
   [[nodiscard]] std::optional<WrongWrite> judge(std::int64_t number, const Counts& checked) const;
 
-  std::vector<Write> writes_;  ///< by number, from 1
+  std::vector<Write> writes_;  ///< Write 1 has the index 0.
   std::int64_t acknowledged_ = 0;
   std::int64_t open_ = 0;
   std::int64_t newest_ = 0;
@@ -140,24 +145,24 @@ class Footprints {
   Duration last_count_;
   Duration last_count_began_;
   std::map<std::string, Habit> habits_;
-  std::set<std::string> unfinished_;  ///< places where a write that nothing has overtaken is not wrong
-  // From the line kRightFootprint.
+  std::set<std::string> unfinished_;  ///< In these places, a write that nothing has overtaken is not wrong.
+  // These come from the line kRightFootprint.
   Counts right_;
-  std::int64_t baseline_ = 0;      ///< the number of its last write
-  std::set<std::string> lenient_;  ///< a further mark there only differs
-  std::set<std::string> soft_;     ///< any other count there only differs
+  std::int64_t baseline_ = 0;      ///< This is the number of the baseline's last write.
+  std::set<std::string> lenient_;  ///< A further mark in these places only differs.
+  std::set<std::string> soft_;     ///< Any other count in these places only differs.
   bool is_stated_ = false;
   bool is_atomic_ = false;
 };
 
-/// 0: the event is not of a write with a mark.
+/// Returns 0 if the event is not of a write with a mark.
 [[nodiscard]] std::int64_t write_number(const Op& event);
 [[nodiscard]] std::string place_text(const std::string& place);
-/// "1 in orders, 2 in invoices".
+/// Returns a text such as "1 in orders, 2 in invoices".
 [[nodiscard]] std::string footprint_text(const Footprints::Counts& counts);
-/// A text as system.yaml needs it within braces or brackets.
+/// Quotes a text if system.yaml needs that within braces or brackets.
 [[nodiscard]] std::string yaml_word(const std::string& text);
-/// "footprint: {orders: 1}".
+/// Returns a line such as "footprint: {orders: 1}".
 [[nodiscard]] std::string footprint_line(const Footprints::Counts& counts);
 [[nodiscard]] Footprints::Counts counts_in(const Value* map);
 

@@ -51,6 +51,7 @@ void InvariantWatch::run_due(Now now, bool is_idle, RunOutput& output) {
   if (wait_ && nodes_.starting_until(now.monotonic)) wait_->timed_from = now.monotonic;
   for (const ExaminerClients::Reply& reply : own_.take_replies()) take(reply, now.monotonic, output);
   if (!wait_ || is_asking_ || now.monotonic < rest_until_) return;
+  // The check waits for the open requests, but one that hangs must not put it off for ever.
   if (!is_idle && now.monotonic < wait_->began + plan_.expect_recovery) return;
   is_asking_ = true;
   const std::vector<NodeId> entries = nodes_.entries();
@@ -72,13 +73,14 @@ void InvariantWatch::take(const ExaminerClients::Reply& reply, MonotonicTime now
   if (witness.empty() && !holds) ++turn_;  // Another node may answer.
   const bool was_disturbed = wait_->disturbed > sent;
   const bool is_late = sent >= wait_->timed_from + plan_.expect_recovery * (was_disturbed ? 3 : 1);
-  // An earlier round has waited for it in vain.
+  // An earlier round has waited for this invariant in vain, so another wait would only cost time.
   const bool is_known = is_broken_ && !witness.empty() && !was_disturbed;
   const bool is_hopeless = !has_baseline_ && result.find("advice") != nullptr;
   if (!holds && !is_late && !is_known && !is_hopeless) {
     rest_until_ = now + kCheckRest;
     return;
   }
+  // An open write may explain the output, so it must not count as a witness.
   if (!holds && was_disturbed) {
     witness.clear();
     error = "did not hold, but other requests were still open";
@@ -88,7 +90,8 @@ void InvariantWatch::take(const ExaminerClients::Reply& reply, MonotonicTime now
   Op line = make_op(kNemesisProcess, kCheckRun, {}, std::move(value));
   line.error = witness.empty() ? error : "";
   if (holds || has_baseline_) recorder_.append(std::move(line), now, output);
-  if (!std::exchange(has_baseline_, true) && !holds) refuse_baseline(result);
+  if (!has_baseline_ && !holds) refuse_baseline(result);
+  has_baseline_ = true;
   is_broken_ = !holds && (is_broken_ || !witness.empty());
   is_due_ = false;
   wait_.reset();

@@ -16,26 +16,28 @@ class InvariantWatch : ExaminerPart {
   [[nodiscard]] bool owns(ClientPool::Slot slot) const { return own_.owns(slot); }
   void ended(ClientPool::Ended ended) { own_.ended(std::move(ended)); }
 
-  /// True: the baseline is over.
+  /// Returns true once the baseline is over.
   [[nodiscard]] bool run_starting(Now now, RunOutput& output);
   /// The invariant did not hold in the baseline, and the tally says so.
   [[nodiscard]] bool has_given_up() const { return has_given_up_; }
-  /// To be told after each step, from the beginning of the load on. `is_idle`: no other request is open.
+  /// Call this after each step, from the beginning of the load on. `is_idle` says that no other request is
+  /// open.
   void watch(Now now, bool no_fault, bool is_idle, RunOutput& output);
-  /// The system has recovered from the latest fault. True: the invariant has its result since then.
+  /// Call this once the system has recovered from the latest fault. It returns true when the invariant has
+  /// its result.
   bool run_after_heal(MonotonicTime now);
-  /// After the last write. True: it is over.
+  /// Call this after the last write, until it returns true.
   [[nodiscard]] bool run_final(MonotonicTime now);
   [[nodiscard]] bool holds_load() const { return wait_.has_value(); }
   [[nodiscard]] bool is_due() const { return is_due_; }
   void stop(RunOutput& output) { own_.abandon(output); }
 
  private:
-  /// Until the invariant holds, or has had its time.
+  /// A wait lasts until the invariant holds, or has had its time.
   struct Wait {
     MonotonicTime began;
     MonotonicTime timed_from = began;
-    std::optional<MonotonicTime> disturbed = {};  ///< when another request was last open
+    std::optional<MonotonicTime> disturbed = {};  ///< Another request was last open then.
   };
 
   void run_due(Now now, bool is_idle, RunOutput& output);
@@ -52,7 +54,7 @@ class InvariantWatch : ExaminerPart {
   std::size_t turn_ = 0;
   bool has_baseline_ = false;
   bool has_given_up_ = false;
-  bool is_broken_ = false;  ///< by the latest result
+  bool is_broken_ = false;  ///< The latest result says so.
   bool is_final_ = false;
 };
 

@@ -25,9 +25,10 @@ constexpr std::size_t kShownReplyBytesMax = 300;
 constexpr Duration kCountTimeout = seconds(120);
 constexpr Duration kCountRest = milliseconds(500);
 constexpr Duration kBaselineStill = seconds(5);
-/// For a second copy that a retry is about to make.
+/// The final count goes on for this long, because a retry may be about to make a second copy.
 constexpr Duration kFinalStill = seconds(3);
-/// By then the load has made writes that can overtake those of the round.
+/// The load is held only this long after a wait begins. By then it has made writes that can overtake those of
+/// the round.
 constexpr Duration kHoldAfter = milliseconds(1500);
 constexpr Duration kHeldWriteGap = seconds(2);
 /// Counts between the faults stop once they have taken this long, if even the fastest was slow. They go on
@@ -36,7 +37,7 @@ constexpr Duration kSlowCountsMax = seconds(20);
 constexpr Duration kSlowCount = seconds(1);
 /// A round waits for unusual values only while their number falls at least this often.
 constexpr Duration kValuesStill = seconds(5);
-constexpr std::size_t kMarksAlwaysRead = 2;  ///< the oldest and the newest
+constexpr std::size_t kMarksAlwaysRead = 2;  ///< These are the oldest and the newest.
 
 class MarkCounts final : public CommandWatch {
  public:
@@ -48,13 +49,14 @@ class MarkCounts final : public CommandWatch {
     footprints_.add(event, static_cast<std::size_t>(event.index));
     const auto calls = event.extra.find(kCallsMember);
     if (event.type == OpType::kOk && calls != event.extra.end() && write_number(event) > 0) {
-      // Its first line has the exit code.
+      // The first line is left out, because it has only the exit code.
       const std::string reply = detail_text(calls->second.as_list()->back(), "reply");
       replies_[write_number(event)] = reply.substr(reply.find('\n') + 1);
     }
   }
 
-  /// Otherwise a slow worker would never catch up, and the next fault would hit this round's writes.
+  /// The load rests while a round waits for its writes. Otherwise a slow worker would never catch up, and the
+  /// next fault would hit this round's writes.
   [[nodiscard]] bool holds_load(MonotonicTime now) const override {
     return stage_ == Stage::kLoad && progress_ == Progress::kOpen && wait_ && is_quiet_since(wait_->began) &&
            wait_->counts >= 2 && now > wait_->began + kHoldAfter &&
@@ -71,12 +73,12 @@ class MarkCounts final : public CommandWatch {
   }
 
  private:
-  /// Only ever moves forward.
+  /// The stage only moves forward. kRows fetches the rows of a few writes for the report.
   enum class Stage : std::uint8_t { kBaseline, kLoad, kFinal, kRows, kDone };
   struct Wait {
     MonotonicTime began;
     MonotonicTime progressed = began;
-    MonotonicTime counted = began;  ///< when the latest count began that succeeded
+    MonotonicTime counted = began;  ///< The latest count that succeeded began then.
     std::optional<MonotonicTime> failing_since = {};
     std::int64_t fewest = INT64_MAX;
     std::int64_t fewest_unusual = INT64_MAX;
@@ -100,7 +102,7 @@ class MarkCounts final : public CommandWatch {
 
   void count(Now now, RunOutput& output) {
     const bool is_whole = stage_ == Stage::kBaseline || (stage_ == Stage::kFinal && wait_->counts == 0);
-    // Other counts may skip the old rows of a large table.
+    // Only a count that may accuse reads the old rows of a large table, because that is slow.
     const bool may_accuse = stage_ >= Stage::kFinal && (is_whole || !footprints_.wrong().empty());
     Value::Map request{
         {"last", footprints_.last_number()}, {"all_tables", is_whole}, {"all_rows", may_accuse}};
@@ -113,9 +115,10 @@ class MarkCounts final : public CommandWatch {
     const std::vector<std::string> seen = footprints_.places();
     if (stage_ == Stage::kBaseline) request["watched"] = Value::List(seen.begin(), seen.end());
     if (stage_ != Stage::kBaseline) differences_.complete_request(request);
-    const Duration fresh = stage_ == Stage::kLoad       ? Duration()
-                           : stage_ == Stage::kBaseline ? at(now.monotonic)
-                                                        : at(wait_->began);
+    // `read` is asked again for each mark that it has not counted since then.
+    Duration fresh;
+    if (stage_ == Stage::kBaseline) fresh = at(now.monotonic);
+    if (stage_ >= Stage::kFinal) fresh = at(wait_->began);
     std::vector<std::int64_t> marks = stage_ == Stage::kRows ? examples() : footprints_.marks_to_read(fresh);
     if (stage_ == Stage::kFinal && marks.size() <= kMarksAlwaysRead) {
       for (const std::int64_t number : differences_.marks_to_read()) {
@@ -154,7 +157,7 @@ class MarkCounts final : public CommandWatch {
     return reply.request.sent >= *wait_->failing_since + plan_.expect_recovery;
   }
 
-  /// A right write, and the first wrong one of each kind.
+  /// Returns a right write and the first wrong one of each kind, for the report.
   [[nodiscard]] std::vector<std::int64_t> examples() const {
     std::map<Footprints::Defect, std::int64_t> first;
     for (const Footprints::WrongWrite& wrong : footprints_.wrong()) {
@@ -207,8 +210,12 @@ class MarkCounts final : public CommandWatch {
       --writes_owed_;
       return write(now, output);
     }
-    if (may_ask(now.monotonic) && (stage_ == Stage::kLoad || footprints_.count_open() == 0))
-      owes_reads() ? try_read(now, output) : count(now, output);
+    if (!may_ask(now.monotonic) || (stage_ != Stage::kLoad && footprints_.count_open() > 0)) return;
+    if (owes_reads()) {
+      try_read(now, output);
+    } else {
+      count(now, output);
+    }
   }
 
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) override {
@@ -267,12 +274,13 @@ class MarkCounts final : public CommandWatch {
     return wait_->counted >= wait_->progressed + plan_.expect_recovery;
   }
 
-  /// `previous`: when the count before this one began.
+  /// Ends the baseline once its marks stand still. The count before this one began at `previous`.
   void learn(const Value& answer, MonotonicTime previous, MonotonicTime now, RunOutput& output) {
     differences_.add_baseline(answer, at(wait_->counted));
     Value places = *answer.find("places");
     std::erase_if(*places.as_map(), [&](const auto& each) { return differences_.is_soft(each.first); });
-    const bool has_changed = std::exchange(last_places_, places) != last_places_;
+    const bool has_changed = places != last_places_;
+    last_places_ = std::move(places);
     if (has_changed) wait_->progressed = now;
     Footprints::Counts stated = counts_in(answer.member("statement").find("footprint"));
     std::erase_if(stated, [](const auto& each) { return each.second == 0; });
@@ -393,7 +401,8 @@ class MarkCounts final : public CommandWatch {
     return true;
   }
 
-  /// Otherwise the next fault would be blamed for a status that this one has left.
+  /// Waits until the round's writes have their usual values. Otherwise the next fault would be blamed for a
+  /// status that this one has left.
   void follow_values(MonotonicTime now, RunOutput& output) {
     const std::int64_t unusual = waits_for_values_ ? differences_.count_pending(at(wait_->began)) : 0;
     if (unusual == 0) return settle(wait_->counts > 2, now, output);
@@ -410,7 +419,8 @@ class MarkCounts final : public CommandWatch {
     has_stall_ = true;
   }
 
-  /// A node may serve from memory what it could not write. False: no such node is left.
+  /// Restarts the next node whose disk has failed, because it may serve from memory what it could not write.
+  /// Returns false if no such node is left.
   bool restart_failed_writer(MonotonicTime now, RunOutput& output) {
     const auto next = faults_.failed_writers().upper_bound(restarted_);
     if (next == faults_.failed_writers().end() || plan_.system.is_attached || lacks_a_node()) return false;
@@ -428,7 +438,7 @@ class MarkCounts final : public CommandWatch {
     finish({}, now, output);
   }
 
-  /// Nil if the system is attached, because its replies may hold real data.
+  /// Returns nil if the system is attached, because its replies may hold real data.
   [[nodiscard]] Value shown_reply(std::int64_t number) const {
     if (plan_.system.is_attached || !replies_.contains(number)) return {};
     return terminal_text(without_blanks(replace_all(replies_.at(number), "\n", " ")), kShownReplyBytesMax);
@@ -456,11 +466,13 @@ class MarkCounts final : public CommandWatch {
            footprints_.marks_to_read(at(wait_->began)).size() > kMarksAlwaysRead;
   }
 
+  /// Decides after each final count whether to count again, to send more writes, or to finish.
   void conclude(MonotonicTime now, RunOutput& output) {
     const std::int64_t unseen = footprints_.count_unseen(at(wait_->began));
     const std::int64_t unusual = differences_.count_all();
     const std::int64_t wrong =
         std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
+    // An unseen write outweighs all wrong ones, so that to read one is progress even if it proves wrong.
     const bool is_late =
         has_stalled(unseen * (kMarksMax + 1) + std::ssize(footprints_.wrong()) + unusual, now);
     // A page in the order of random ids lacks scattered writes. More writes push out those of the baseline
@@ -483,10 +495,11 @@ class MarkCounts final : public CommandWatch {
       if (wait_->counted >= wait_->began + kFinalStill && !restart_failed_writer(now, output))
         finish({}, now, output);
     } else if (first_restart_ && footprints_.has_lost_baseline()) {
-      // It may still be loading its files.
+      // The restarted store may still be loading its files, so it gets the whole wait.
       if (is_late) excuse_store_in_memory(now, output);
     } else if (next_batch_ <= kBatchMax && std::ranges::any_of(footprints_.checked(), may_be_window)) {
-      // These push the oldest rows out of a capped table, which shows it to be one. Those may be of probes.
+      // More writes push the oldest rows out of a capped table, which shows it to be one. The batches grow,
+      // because the oldest rows may be those of probes.
       writes_owed_ = std::exchange(next_batch_, next_batch_ * 2);
       wait_->fewest = INT64_MAX;
     } else if (!std::exchange(has_told_wait_, true)) {
@@ -494,7 +507,7 @@ class MarkCounts final : public CommandWatch {
                                          print_duration(plan_.expect_recovery)));
     } else if (now > wait_->began + kHoldAfter && footprints_.count_pending(at(now)) > 0 &&
                !std::exchange(has_trailed_, true)) {
-      // If these come through, the last writes are lost. Otherwise the work has stalled.
+      // If a few more writes come through, the last ones are lost. Otherwise the work has stalled.
       writes_owed_ = kTrailingWrites;
       wait_->fewest = INT64_MAX;
     } else if (is_late && lacks_a_node()) {
@@ -529,23 +542,23 @@ class MarkCounts final : public CommandWatch {
   Differences differences_{footprints_};
   WriteReplies replies_;
   RollCall readers_{nodes_};
-  Value absent_;  ///< how `read` ends for a mark that does not exist
-  Rng rng_{0};    ///< the workload draws nothing
+  Value absent_;  ///< `read` ends like this for a mark that does not exist.
+  Rng rng_{0};    ///< The workload uses no randomness.
   Stage stage_ = Stage::kBaseline;
-  std::optional<Wait> wait_;  ///< of this stage, or since the system has served after the latest heal
-  Value last_places_;         ///< of the baseline's latest count
+  std::optional<Wait> wait_;  ///< It began with this stage, or when the system served after the latest heal.
+  Value last_places_;         ///< The baseline's latest count found these.
   MonotonicTime last_write_;
   std::int64_t writes_owed_ = 0;
   std::int64_t next_batch_ = kSampleWrites;
   bool has_told_wait_ = false;
   bool has_told_values_ = false;
-  bool waits_for_values_ = true;  ///< until a round has done so in vain
+  bool waits_for_values_ = true;  ///< It stays set until a round has waited in vain.
   bool has_trailed_ = false;
-  bool has_stall_ = false;   ///< the history says so, since the latest heal
-  bool is_waiting_ = false;  ///< in the end, the newest writes still wait for stalled work
-  NodeId restarted_;         ///< the latest whose disk was read
+  bool has_stall_ = false;   ///< The history has a stall since the latest heal.
+  bool is_waiting_ = false;  ///< In the end, the newest writes still wait for stalled work.
+  NodeId restarted_;         ///< This node was the latest to be restarted to read its disk.
   std::optional<MonotonicTime> first_restart_;
-  // Of the databases, between the faults.
+  // These time the databases' part of the counts between the faults.
   std::optional<Duration> fastest_count_;
   Duration counting_time_;
 };

@@ -62,6 +62,7 @@ class TestRuns final : public CommandWatch {
     if (passes_ < kTestsInARow) {
       take_baseline(error, now - began, now);
     } else if (!is_quiet_since(began)) {
+      // The suite may fail while a fault is active.
       set_detail(line.value, "in_fault", true);
     } else if (error.empty()) {
       settle(progress_ == Progress::kOpen && failures_ > 0, now, output);
@@ -98,12 +99,13 @@ class TestRuns final : public CommandWatch {
                         what, terminal_text(error, 500)));
   }
 
-  int passes_ = 0;  ///< in a row, until the baseline is over
+  int passes_ = 0;  ///< It counts passes in a row, until the baseline is over.
   bool has_passed_ = false;
-  Duration longest_;  ///< of the baseline's passes
-  int failures_ = 0;  ///< in a row, without a fault
+  Duration longest_;  ///< The longest pass of the baseline took this long.
+  int failures_ = 0;  ///< It counts failures in a row that met no fault.
   std::optional<MonotonicTime> failing_since_;
   bool is_ending_ = false;
+  /// A control may cut its first test short, as a fault did in the run.
   std::optional<Duration> cut_ = plan_.control ? plan_.control->test_cut : std::nullopt;
 };
 

@@ -10,7 +10,7 @@ namespace ordeal {
 
 void name_unread_data(const Value& answer, const Dependencies& connections, Tally& tally) {
   constexpr std::size_t kNamesBytesMax = 1000;
-  std::map<std::string, std::vector<std::string>> names;  // by the reason
+  std::map<std::string, std::vector<std::string>> names;  // The key is the reason.
   if (const Value::Map* unread = answer.member("unread").as_map()) {
     for (const auto& each : *unread)
       names[detail_text(answer.member("unread"), each.first)].push_back(each.first);

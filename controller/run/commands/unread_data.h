@@ -6,8 +6,8 @@
 
 namespace ordeal {
 
-/// `answer`: that of the count. A component without a known store is named if another one connects to it, or
-/// if it has a volume.
+/// `answer` is that of the count. A component without a known store is named if another one connects to it,
+/// or if it has a volume.
 void name_unread_data(const Value& answer, const Dependencies& connections, Tally& tally);
 
 }  // namespace ordeal

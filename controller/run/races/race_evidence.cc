@@ -18,6 +18,7 @@ using RowFacts = std::map<RowFact, FactValues>;
 
 constexpr std::array kOrders = {Timing::kInTurn, Timing::kReversed};
 
+/// Takes a change apart, so that a fact that varies can be left out while the others are compared.
 RowFacts facts_of(const StoreChange& change) {
   RowFacts facts;
   for (const auto& [name, table] : change) {
@@ -38,7 +39,8 @@ RowFacts facts_of(const StoreChange& change) {
   return facts;
 }
 
-/// As if both requests had the first mark.
+/// Gives both requests the first mark, so that the effect of either can be compared with a sample of one
+/// request.
 RowFacts with_one_mark(RowFacts facts) {
   for (auto& [fact, values] : facts) {
     for (std::string& value : values) value = replace_all(value, kSecondMark, kFirstMark);
@@ -65,7 +67,7 @@ bool counts_rows(const RowFact& fact) {
   return fact.aspect == Aspect::kAdded || fact.aspect == Aspect::kRemoved;
 }
 
-/// `acl` for `acl.a7.read`.
+/// Returns the fact of the column `acl` for that of its member `acl.a7.read`.
 RowFact of_whole_object(const RowFact& fact) {
   return {fact.aspect, fact.table, fact.column.substr(0, fact.column.find('.'))};
 }
@@ -75,6 +77,7 @@ bool has_mark(const FactValues& values, std::string_view mark) {
                              [&](const auto& value) { return value.find(mark) != std::string::npos; });
 }
 
+/// Rows with a mark are surely the request's own, so their number is the best evidence.
 bool adds_marks(const RowFacts& facts, const std::string& table) {
   return std::ranges::any_of(facts, [&](const auto& each) {
     return each.first.table == table && each.first.aspect == Aspect::kValues &&
@@ -85,21 +88,25 @@ bool adds_marks(const RowFacts& facts, const std::string& table) {
 /// Whether a count or a step is outside the two that are allowed.
 bool is_beyond(const RowFact& fact, const FactValues& found, const FactValues& one, const FactValues& other) {
   if (!counts_rows(fact) && fact.aspect != Aspect::kChanges) return false;
-  const auto [own, first, second] = std::tuple(amount_of(found), amount_of(one), amount_of(other));
+  const std::optional<double> own = amount_of(found);
+  const std::optional<double> first = amount_of(one);
+  const std::optional<double> second = amount_of(other);
   return own && first && second && (*own < std::min(*first, *second) || *own > std::max(*first, *second));
 }
 
 /// A retry may leave traces, such as a count of attempts. It must not double or lose the write itself.
 bool shows_wrong_retry(const RaceDifference& difference, const RowFacts& right) {
   if (difference.fact.aspect == Aspect::kAdded) return adds_marks(right, difference.fact.table);
-  const auto [found, usual] = std::pair(amount_of(difference.found), amount_of(difference.right));
+  const std::optional<double> found = amount_of(difference.found);
+  const std::optional<double> usual = amount_of(difference.right);
   if (difference.fact.aspect != Aspect::kChanges || !found || !usual || *found != *usual * 2) return false;
   // If the write has rows with marks, those tell whether it was doubled. A step of one may count attempts.
   return *usual != 1 ||
          std::ranges::none_of(right, [&](const auto& each) { return adds_marks(right, each.first.table); });
 }
 
-/// Those in which a value has come again in another play. Their values may also be equal by chance.
+/// Returns the columns in which a value of one play has come again in another. Two rows may then share a
+/// value by chance, so that proves no race.
 std::set<RowFact> columns_with_repeats(const std::vector<RowFacts>& plays) {
   std::map<RowFact, std::set<std::string>> seen;
   std::set<RowFact> repeating;
@@ -129,10 +136,13 @@ std::optional<double> amount_of(const std::vector<std::string>& values) {
 void RaceEvidence::add(RacePlay play) {
   differences_.push_back(differences(play));
   plays_.push_back(std::move(play));
+  // A new sample may show that a fact varies, which changes what the earlier trials mean.
   if (plays_.back().is_sample) learn();
 }
 
 std::vector<std::size_t> RaceEvidence::samples(Senders senders, Timing order) const {
+  // A sample in which a request failed by chance would make every fact seem to vary. So only the largest
+  // group with the same replies counts.
   std::map<std::vector<bool>, std::vector<std::size_t>> by_replies;
   for (std::size_t i = 0; i < plays_.size(); ++i) {
     const RacePlay& play = plays_[i];
@@ -150,11 +160,13 @@ std::vector<std::size_t> RaceEvidence::samples(Senders senders, Timing order) co
   return most;
 }
 
+/// Finds the facts that vary among the samples, and compares all trials again.
 void RaceEvidence::learn() {
   touched_.clear();
   varying_.clear();
   const auto facts = [&](std::size_t play) { return facts_of(plays_[play].reading.change); };
-  // What changes only in the first may be the late work of an earlier request.
+  // What changes while nobody sends a request is background work. The first idle sample is left out, because
+  // it may show the late work of an earlier request.
   if (const auto idle = samples(Senders::kNobody, Timing::kInTurn); idle.size() > 1)
     varying_ = unequal_facts(facts(idle.back()), {});
   std::vector<Facts> all;
@@ -198,12 +210,13 @@ std::set<std::string> RaceEvidence::uneven_columns() const {
   return columns;
 }
 
+/// If the number of a table's rows varies, so does everything else about it.
 bool RaceEvidence::varies(const RowFact& fact) const {
   return varying_.contains(fact) || varying_.contains(of_whole_object(fact)) ||
          varying_.contains({Aspect::kAdded, fact.table}) || varying_.contains({Aspect::kRemoved, fact.table});
 }
 
-/// A table that no sample has touched may log errors.
+/// A table that no sample has touched is left out, because a correct system may log a conflict there.
 bool RaceEvidence::is_compared(const RowFact& fact) const {
   return touched_.contains(fact.table) && !varies(fact);
 }
@@ -260,7 +273,7 @@ std::vector<RaceDifference> RaceEvidence::compare(const Facts& found, const Fact
   std::vector<RaceDifference> all;
   std::set<std::string> miscounted;
   for (const RowFact& fact : unequal_facts(found, right)) {
-    // With another number of rows, their values differ too.
+    // With another number of rows the values differ too, and that would be the same finding again.
     if (!is_compared(fact) || (fact.aspect >= Aspect::kDistinct && miscounted.contains(fact.table))) continue;
     if (fact.aspect == Aspect::kAdded) miscounted.insert(fact.table);
     all.push_back({fact, values_at(found, fact), values_at(right, fact), sample});
@@ -295,6 +308,7 @@ std::vector<RaceDifference> RaceEvidence::compare_owners(const RacePlay& play, s
   return {};
 }
 
+/// Either order of the two requests is right, so the nearer one is taken.
 std::vector<RaceDifference> RaceEvidence::compare_in_turn(const RacePlay& play) const {
   const Facts found = facts_of(play.reading.change);
   std::optional<std::vector<RaceDifference>> nearest;
@@ -318,7 +332,9 @@ std::vector<RaceDifference> RaceEvidence::compare_refused(const RacePlay& play) 
   const Facts found = with_one_mark(facts_of(play.reading.change));
   const Facts once = facts_of(plays_[alone.front()].reading.change);
   const Facts least = play.acknowledged() > 0 ? once : Facts();
+  // The change is right if it is that of one request, or none at all if both were refused.
   if (compare(found, once, 0).empty() || compare(found, least, 0).empty()) return {};
+  // Unless the user says otherwise, a refused request may be half done. More than all of it is always wrong.
   for (RaceDifference& each : all)
     each.is_violation =
         play.reading.atomic || is_beyond(each.fact, each.found, each.right, values_at(least, each.fact));
@@ -329,6 +345,8 @@ std::vector<RaceDifference> RaceEvidence::differences(const RacePlay& play) cons
   if (!play.is_trial() || !play.problem.empty()) return {};
   std::vector<RaceDifference> all = has_further_refusal(play) ? compare_refused(play) : compare_in_turn(play);
   for (RaceDifference& each : all) {
+    // A lost reply makes the application retry, which may leave harmless traces. Only a refused request that
+    // must be atomic may leave none.
     if (play.timing == Timing::kLostReply && !(play.reading.atomic && play.acknowledged() == 0))
       each.is_violation =
           each.is_violation && shows_wrong_retry(each, facts_of(plays_[each.sample].reading.change));
@@ -339,7 +357,7 @@ std::vector<RaceDifference> RaceEvidence::differences(const RacePlay& play) cons
 
 std::optional<std::size_t> RaceEvidence::first_of_repeated(const RaceDifference& difference,
                                                            Senders senders) const {
-  std::map<std::string, std::vector<std::size_t>> showings;  // by round
+  std::map<std::string, std::vector<std::size_t>> showings;  // The key is the round.
   for (std::size_t i = 0; i < plays_.size(); ++i) {
     const auto is_same = [&](const RaceDifference& each) { return each.is_like(difference); };
     if (plays_[i].senders != senders || std::ranges::none_of(differences_[i], is_same)) continue;

@@ -9,7 +9,8 @@
 
 namespace ordeal {
 
-/// One thing that can be said of a change. An earlier aspect tells more.
+/// One thing that can be said of a change, such as how many rows a table has gained. The aspects are ordered
+/// by how much they tell, so a finding shows the earliest one that differs.
 struct RowFact {
   enum class Aspect : std::uint8_t { kAdded, kChanges, kRemoved, kDistinct, kValues };
 
@@ -20,12 +21,13 @@ struct RowFact {
   friend auto operator<=>(const RowFact&, const RowFact&) = default;
 };
 
+/// A fact in which a trial differs from a sample.
 struct RaceDifference {
   RowFact fact;
   std::vector<std::string> found;
   std::vector<std::string> right;
-  std::size_t sample = 0;  ///< the index of a play that left `right`
-  /// False: a correct system may do that, as when a refused request is half done.
+  std::size_t sample = 0;  ///< This is the index of a play that left `right`.
+  /// This is false if a correct system may do that, as when a refused request is half done.
   bool is_violation = true;
 
   [[nodiscard]] bool is_like(const RaceDifference& other) const {
@@ -33,32 +35,37 @@ struct RaceDifference {
   }
 };
 
-/// The sum of a count or of steps. None: they are not numbers.
+/// Returns the sum of a count or of steps, or nothing if they are not numbers.
 [[nodiscard]] std::optional<double> amount_of(const std::vector<std::string>& values);
 
+/// A *sample* sends its requests in turn, and so shows what is right. A *trial* lets them race, or loses a
+/// reply.
 class RaceEvidence {
  public:
-  /// For each kind of pair, in each order.
+  /// Each kind of pair needs this many samples in each order, to show which facts vary without a race.
   static constexpr std::int64_t kSamples = 3;
-  /// A value that is only rarely different would repeat by chance in one of many trials, with fewer.
+  /// A difference must show this often. With fewer, a value that rarely varies would repeat by chance in one
+  /// of the many trials.
   static constexpr std::int64_t kShowings = 3;
+  /// This many samples must follow a difference, to show that the request has not just changed over time.
   static constexpr std::int64_t kControls = 3;
 
   void add(RacePlay play);
   [[nodiscard]] const std::vector<RacePlay>& plays() const { return plays_; }
 
-  /// The indexes of the samples of this kind, without those whose replies were unusual.
+  /// Returns the indexes of the samples of this kind, without those whose replies were unusual.
   [[nodiscard]] std::vector<std::size_t> samples(Senders senders, Timing order) const;
-  /// Why nothing can be said of the request's races. Empty: something can.
+  /// Returns why the request's races cannot be judged, or an empty text if they can.
   [[nodiscard]] std::string why_untestable() const;
-  /// The tables that are compared.
+  /// Returns the tables that are compared.
   [[nodiscard]] std::set<std::string> tables() const;
-  /// Those that the request changes, but not always by the same number of rows.
+  /// Returns the tables that the request changes, but not always by the same number of rows.
   [[nodiscard]] std::set<std::string> uneven_tables() const;
-  /// As TABLE.COLUMN: the numbers that it changes, but not always by the same step.
+  /// Returns as TABLE.COLUMN the numbers that the request changes, but not always by the same step.
   [[nodiscard]] std::set<std::string> uneven_columns() const;
 
-  /// Of a trial, from the allowed outcome that is nearest to it. The one that tells most comes first.
+  /// Returns how a trial differs from the nearest outcome that is allowed. The difference that tells most
+  /// comes first.
   [[nodiscard]] std::vector<RaceDifference> differences(const RacePlay& play) const;
   [[nodiscard]] const std::vector<RaceDifference>& differences(std::size_t play) const {
     return differences_.at(play);
@@ -68,10 +75,11 @@ class RaceEvidence {
   /// Whether the two agree, apart from what is known to vary.
   [[nodiscard]] bool are_alike(const StoreChange& one, const StoreChange& other) const;
 
-  /// The index of the first play of a round in which it showed kShowings times. None: it has not repeated.
+  /// Looks for a round in which the difference showed kShowings times, and returns the index of the first
+  /// showing.
   [[nodiscard]] std::optional<std::size_t> first_of_repeated(const RaceDifference& difference,
                                                              Senders senders) const;
-  /// It has repeated, and kControls later samples do not have it.
+  /// Whether the difference has repeated, and kControls later samples do not have it.
   [[nodiscard]] bool is_confirmed(const RaceDifference& difference, Senders senders) const;
 
  private:
@@ -87,8 +95,9 @@ class RaceEvidence {
   [[nodiscard]] std::vector<RaceDifference> compare_refused(const RacePlay& play) const;
 
   std::vector<RacePlay> plays_;
-  std::vector<std::vector<RaceDifference>> differences_;  ///< of each play
-  std::set<std::string> touched_;                         ///< by any sample
+  std::vector<std::vector<RaceDifference>> differences_;  ///< It has an entry for each play.
+  std::set<std::string> touched_;                         ///< Some sample has changed these tables.
+  /// These facts differ even without a race, so they are never compared.
   std::set<RowFact> varying_;
 };
 

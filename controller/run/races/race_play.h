@@ -6,63 +6,65 @@
 
 namespace ordeal {
 
-/// Stand for the marks of the first and the second request, in the values of a change.
+/// In the values of a change, these stand for the marks of the two requests, so that plays with other marks
+/// compare equal.
 inline constexpr const char* kFirstMark = "$MARK_A";
 inline constexpr const char* kSecondMark = "$MARK_B";
 
 struct TableChange {
-  std::int64_t added = 0;  ///< rows
+  std::int64_t added = 0;  ///< This and `removed` count rows.
   std::int64_t removed = 0;
-  /// By column, sorted: those of the added rows that are not null.
+  /// For each column, these are the sorted values of the added rows, without nulls.
   std::map<std::string, std::vector<std::string>> values;
-  /// The same of the rows that changed: a step such as "+2" for a number, and otherwise the new value.
+  /// For each column, these are the changes of existing rows: a step such as "+2" for a number, and otherwise
+  /// the new value.
   std::map<std::string, std::vector<std::string>> changes;
-  std::vector<std::string> rows;  ///< some of them in words, for the report
+  std::vector<std::string> rows;  ///< The report shows these examples.
 };
-/// By table. It has only those that changed.
+/// The key is the name of a table. Tables that did not change are left out.
 using StoreChange = std::map<std::string, TableChange>;
 
 /// The answer to kReadChange.
 struct ChangeReading {
   StoreChange change;
-  std::map<std::string, std::string> left_out;  ///< why, by the name of a table or a store
-  std::vector<std::string> caches;              ///< changed, but not in `change`
-  bool atomic = false;                          ///< a refused request must not be half done
+  std::map<std::string, std::string> left_out;  ///< Maps a table or a store to why it was not read.
+  std::vector<std::string> caches;  ///< These changed too, but may be caches, so `change` lacks them.
+  bool atomic = false;              ///< The user says that a refused request is never half done.
 };
 
 enum class Senders : std::uint8_t { kNobody, kOne, kSameMark, kTwoMarks };
 enum class Timing : std::uint8_t { kInTurn, kReversed, kAtOnce, kHeld, kLostReply };
-/// As in the names of rounds, such as "double-click".
+/// Returns the word that the names of rounds use, such as "double-click".
 [[nodiscard]] std::string_view senders_word(Senders senders);
 
 struct DatabaseCall {
   NodeId node;
   std::string text;
-  std::uint32_t number = 1;  ///< among those with this text
+  std::uint32_t number = 1;  ///< It counts the calls with the same text.
   bool may_write = false;
 
   friend bool operator==(const DatabaseCall&, const DatabaseCall&) = default;
 };
 
 struct RacePlay {
-  std::string round;  ///< its name
+  std::string round;  ///< This is the round's name.
   std::string request;
   Senders senders = Senders::kOne;
   Timing timing = Timing::kInTurn;
-  bool is_sample = false;  ///< it is in turn, and shows what is right
-  /// That is held, or whose reply is lost. In a sample it is held too, but the other request waits.
+  bool is_sample = false;  ///< A sample is sent in turn, and shows what is right.
+  /// This call is held, or its reply is lost. A sample may hold it too, but then the other request waits.
   std::optional<DatabaseCall> call = {};
 
-  // What happened.
-  Duration began = {};       ///< on the history's clock
-  std::string problem = {};  ///< why it says nothing. Empty: it counts
-  /// Of each request. Empty: it was acknowledged.
+  // The player fills in the other members.
+  Duration began = {};       ///< This is a time of the history.
+  std::string problem = {};  ///< It says why the play proves nothing, and is empty if it counts.
+  /// Each request has an entry, which is empty if it was acknowledged.
   std::vector<std::string> errors = {};
-  Duration took = {};                    ///< the first request
-  Duration held = {};                    ///< zero: the call did not come
-  bool second_waited = false;            ///< the first was released before the second had ended
-  std::vector<DatabaseCall> calls = {};  ///< in order, until the release
-  Duration settled = {};                 ///< how long after the last reply its change was whole
+  Duration took = {};                    ///< The first request took this long.
+  Duration held = {};                    ///< It is zero if the call did not come.
+  bool second_waited = false;            ///< The first was released before the second had ended.
+  std::vector<DatabaseCall> calls = {};  ///< They are in order, and end at the release.
+  Duration settled = {};                 ///< The change was whole this long after the last reply.
   ChangeReading reading = {};
 
   [[nodiscard]] bool is_trial() const { return timing > Timing::kReversed; }

@@ -11,7 +11,14 @@ constexpr Duration kReadChangeTimeout = seconds(60);
 constexpr Duration kReadChangeRest = milliseconds(200);
 
 std::size_t count_senders(const RacePlay& play) {
-  return play.senders == Senders::kNobody ? 0 : play.senders == Senders::kOne ? 1 : 2;
+  if (play.senders == Senders::kNobody) return 0;
+  return play.senders == Senders::kOne ? 1 : 2;
+}
+
+/// An empty text means that the request was acknowledged, so a failure always gets some words.
+std::string error_of_request(const Op& answer) {
+  if (answer.type == OpType::kOk) return "";
+  return answer.error.empty() ? "failed" : answer.error;
 }
 
 bool has_met_call(const Value& totals, const RacePlay& play) {
@@ -69,6 +76,7 @@ void RacePlayer::result(const EnvironmentResult& result) {
 
 void RacePlayer::take_totals(const Value& totals) {
   RacePlay& play = order_.play;
+  // A call that came must not look like one that did not, even if no hold was timed.
   if (has_met_call(totals, play)) play.held = std::max(play.held, nanoseconds(1));
   for (const auto& [node, own] : totals.as_map() != nullptr ? *totals.as_map() : Value::Map()) {
     const std::vector<std::string> reads = detail_texts(own, "reads");
@@ -94,6 +102,7 @@ bool RacePlayer::has_rested(MonotonicTime now) const {
   return ended_ == sent_ && now >= last_end_ + order_.rest;
 }
 
+/// Waits for the reading that the change is measured from, and then asks the agents to watch the calls.
 bool RacePlayer::run_begin(RunOutput& output) {
   const std::vector<ExaminerClients::Reply> replies = reads_.take_replies();
   if (replies.empty()) return false;
@@ -107,9 +116,11 @@ bool RacePlayer::run_begin(RunOutput& output) {
   before_ = answer.value.member("before");
   if (play.call || (order_.lists_calls && !cast_.stores.empty() && why_no_holds_.empty())) {
     MessageFault fault{.shape = play.timing == Timing::kLostReply ? "lose-reply" : "hold"};
+    // A hold that chooses no call only lists the calls.
     fault.call = play.call ? CallChoice{play.call->text, play.call->number} : CallChoice();
     const std::vector<NodeId> nodes = play.call ? std::vector{play.call->node} : cast_.stores;
-    ask_agents(ApplyFault{++fault_, RemoteFault{nodes, std::string(kToPeers), false, {}, std::move(fault)}},
+    ++fault_;
+    ask_agents(ApplyFault{fault_, RemoteFault{nodes, std::string(kToPeers), false, {}, std::move(fault)}},
                output);
     is_injected_ = true;
   }
@@ -117,10 +128,12 @@ bool RacePlayer::run_begin(RunOutput& output) {
   return true;
 }
 
+/// Sends the first request once the agents are ready.
 bool RacePlayer::run_inject(Now now, RunOutput& output) {
   if (asked_) return false;
   last_end_ = now.monotonic;
   if (is_injected_ && answer_.value().outcome == EnvironmentOutcome::kUnsupported && !order_.play.call) {
+    // The pairs at once need no agent, so the run goes on without a list of calls.
     why_no_holds_ = answer_->reason;
     is_injected_ = false;
   } else if (is_injected_ && answer_->outcome != EnvironmentOutcome::kVerified) {
@@ -134,6 +147,7 @@ bool RacePlayer::run_inject(Now now, RunOutput& output) {
   return true;
 }
 
+/// Polls the agents until the first request has reached the call, or has ended without it.
 bool RacePlayer::run_first(Now now, RunOutput& output) {
   if (asked_) return false;
   if (has_met_call(answer_.value().measured, order_.play)) {
@@ -151,7 +165,8 @@ bool RacePlayer::run_first(Now now, RunOutput& output) {
   return true;
 }
 
-/// The second request may wait for a lock of the first, or for the only thread of its server.
+/// Ends the hold when the second request has ended. It also has a time limit, because the second request may
+/// wait for a lock of the first, or for the only thread of its server.
 bool RacePlayer::run_hold(MonotonicTime now, RunOutput& output) {
   const bool is_over = has_second_ended_ && now >= last_end_ + order_.rest;
   if (!is_over && now < held_since_ + order_.hold) return false;
@@ -180,6 +195,8 @@ bool RacePlayer::run_end(MonotonicTime now, RunOutput& output) {
   return true;
 }
 
+/// Reads the change until it is an expected one, or stands still. An unexpected one may only lack work that
+/// is still going on in the background.
 bool RacePlayer::run_read(Now now, RunOutput& output) {
   RacePlay& play = order_.play;
   for (const auto& [request, answer] : reads_.take_replies()) {
@@ -241,9 +258,7 @@ std::optional<RacePlay> RacePlayer::run_due(Now now, RunOutput& output) {
   for (const auto& [request, answer] : requests_.take_replies()) {
     ++ended_;
     last_end_ = now.monotonic;
-    order_.play.errors.at(request.tag) = answer.type == OpType::kOk ? ""
-                                         : answer.error.empty()     ? "failed"
-                                                                    : answer.error;
+    order_.play.errors.at(request.tag) = error_of_request(answer);
     if (request.tag == 0) order_.play.took = now.monotonic - request.sent;
     has_second_ended_ = has_second_ended_ || request.tag == 1;
   }

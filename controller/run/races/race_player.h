@@ -16,10 +16,10 @@ class RacePlayer {
  public:
   /// Whom a play asks, and with what.
   struct Cast {
-    std::array<NodeId, 2> entries;  ///< of the two requests
+    std::array<NodeId, 2> entries;  ///< The two requests go to these nodes.
     std::array<std::string, 2> marks;
-    std::vector<NodeId> stores;  ///< whose calls can be listed
-    NodeId reader;               ///< always the same, because its client program remembers the rows
+    std::vector<NodeId> stores;  ///< The calls to these nodes can be listed.
+    NodeId reader;               ///< The reader never changes, because its client program remembers the rows.
   };
 
   /// The references must outlive this.
@@ -36,7 +36,7 @@ class RacePlayer {
   [[nodiscard]] bool is_playing() const { return stage_ != Stage::kIdle; }
   /// Gives the play once it has ended.
   [[nodiscard]] std::optional<RacePlay> run_due(Now now, RunOutput& output);
-  /// Why no call can be held in this environment. Empty: nothing has shown that.
+  /// Returns why no call can be held in this environment, or an empty text if nothing has shown that.
   [[nodiscard]] const std::string& why_no_holds() const { return why_no_holds_; }
 
   [[nodiscard]] bool owns(ClientPool::Slot slot) const { return requests_.owns(slot) || reads_.owns(slot); }
@@ -84,14 +84,14 @@ class RacePlayer {
   const RaceSchedule& schedule_;
   ExaminerClients requests_;
   ExaminerClients reads_;
-  FaultId fault_;  ///< the latest. A run of races has no other faults
+  FaultId fault_;  ///< This is the latest hold. A run of races has no other faults.
   std::string why_no_holds_;
 
-  // Of the play.
+  // These members belong to the current play.
   Stage stage_ = Stage::kIdle;
   PlayOrder order_;
   Cast cast_;
-  Value before_;  ///< what the step before has printed
+  Value before_;  ///< The request's step `before` has printed this.
   bool is_injected_ = false;
   bool is_removing_ = false;
   std::optional<EnvironmentRequestId> asked_;
@@ -102,6 +102,7 @@ class RacePlayer {
   MonotonicTime last_end_;
   MonotonicTime held_since_;
   MonotonicTime next_read_;
+  /// Every reading since then has shown the same change.
   std::optional<MonotonicTime> still_since_;
 };
 

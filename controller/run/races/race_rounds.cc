@@ -12,7 +12,11 @@ RaceRounds::RaceRounds(const ExaminerPart& part, Parts parts)
       player_(plan_, parts.pool, parts.faults, schedule_, std::move(parts.record)) {}
 
 void RaceRounds::ended(ClientPool::Ended ended) {
-  player_.owns(ended.slot) ? player_.ended(std::move(ended)) : CommandWatch::ended(std::move(ended));
+  if (player_.owns(ended.slot)) {
+    player_.ended(std::move(ended));
+  } else {
+    CommandWatch::ended(std::move(ended));
+  }
 }
 
 void RaceRounds::stop(RunOutput& output) {
@@ -28,7 +32,8 @@ RacePlayer::Cast RaceRounds::cast_of(const RacePlay& play) {
   RacePlayer::Cast cast;
   cast.marks[0] = next_mark();
   cast.marks[1] = play.senders == Senders::kTwoMarks ? next_mark() : cast.marks[0];
-  // Two replicas share no lock in memory.
+  // The requests go to two replicas if there are two, because a lock in memory would hide the race within
+  // one.
   std::vector<NodeId> serving;
   for (const auto& [node, shown] : nodes_.all()) {
     if (shown.is_entry && shown.served && !nodes_.is_passive(node)) {
@@ -63,6 +68,7 @@ void RaceRounds::run_due(Now now, RunOutput& output) {
     std::optional<PlayOrder> order = schedule_.next_play(time);
     is_round_over_ = !order;
     if (!order) {
+      // A round counts as a fault for the invariant, so that `check` runs after each.
       invariant_.watch(now, /*no_fault=*/false, /*is_idle=*/true, output);
       continue;
     }

@@ -18,13 +18,14 @@ constexpr Duration kIdleTime = seconds(1);
 constexpr Duration kFirstStill = seconds(3);
 constexpr Duration kStillMin = milliseconds(600);
 constexpr Duration kHoldMin = milliseconds(500);
+/// This many samples list their calls.
 constexpr std::int64_t kListings = 2;
 constexpr std::int64_t kPairsAtOnce = 5;
-/// With a difference that has not repeated yet. Pairs at once meet only by chance.
+/// Pairs at once meet only by chance, so a difference that has not repeated yet gets this many tries.
 constexpr std::int64_t kPairsAtOnceMax = 15;
 constexpr std::int64_t kHeldPlaysMax = RaceEvidence::kShowings + 1;
 
-/// "INSERT orders", or "find users".
+/// Shortens a call for the name of a round, as to "INSERT orders" or "find users".
 std::string call_name(const std::string& text) {
   const std::vector<std::string_view> words = split_at(text, " (;");
   if (words.size() <= 2 || words.front() == "a" || words.front() == "an") return text;
@@ -41,7 +42,7 @@ bool may_begin_with(const std::string& pattern, const std::string& words) {
   return fixed.starts_with(words) || (fixed != pattern && words.starts_with(fixed));
 }
 
-/// Those of every listing. Others are made only by chance, or by somebody else.
+/// Returns the calls that every listing has. Any other call was made by chance, or by somebody else.
 std::vector<DatabaseCall> usual_calls(const RaceEvidence& evidence) {
   const std::vector<std::size_t> alone = evidence.samples(Senders::kOne, Timing::kInTurn);
   std::vector<DatabaseCall> calls = evidence.plays().at(alone.back()).calls;
@@ -75,8 +76,10 @@ std::vector<std::size_t> RaceSchedule::plays_of_round() const {
   return own;
 }
 
+/// Derives the waits of a play from how long the request and its background work have taken so far.
 PlayOrder RaceSchedule::order_of(RacePlay play) const {
-  // Of the two longest, one may be chance.
+  // The longest time may be an outlier, so the second longest is taken once there are enough. Both lists
+  // begin with two zeros, so that it always exists.
   std::vector<Duration> settled(2);
   std::vector<Duration> took(2);
   for (const RacePlay& each : evidence().plays()) {
@@ -92,6 +95,8 @@ PlayOrder RaceSchedule::order_of(RacePlay play) const {
   return {std::move(play), false, rest, std::max(kStillMin, rest), std::max(kHoldMin, took[1] * 2 + rest)};
 }
 
+/// The first round of a request has idle samples, then a request to warm up, and then the samples of each
+/// kind.
 std::optional<PlayOrder> RaceSchedule::next_sample() const {
   const std::vector<RacePlay>& plays = evidence().plays();
   const auto tries = [&](Senders senders, Timing order, bool is_sample) {
@@ -107,13 +112,14 @@ std::optional<PlayOrder> RaceSchedule::next_sample() const {
     order.rest = kIdleTime;
     return order;
   }
-  // The first request may fill caches, and make what later ones only use.
+  // The first request is not a sample, because it may fill caches, and make what later ones only use.
   if (std::ranges::none_of(plays, is_served)) {
     order.still = kFirstStill;
     return tries(Senders::kOne, Timing::kInTurn, false) < RaceEvidence::kSamples ? std::optional(order)
                                                                                  : std::nullopt;
   }
-  // Alone comes last, when each connection has prepared its statements.
+  // The single request comes last. Its calls are listed, and by then each connection has prepared its
+  // statements.
   for (const auto& [senders, timing] :
        {std::pair(Senders::kSameMark, Timing::kInTurn), std::pair(Senders::kTwoMarks, Timing::kInTurn),
         std::pair(Senders::kTwoMarks, Timing::kReversed), std::pair(Senders::kOne, Timing::kInTurn)}) {
@@ -127,14 +133,16 @@ std::optional<PlayOrder> RaceSchedule::next_sample() const {
   return std::nullopt;
 }
 
-/// A counter that is recounted comes right with the next request, and a lost reply may have broken a
-/// connection. Neither must happen in a play that counts.
+/// Whether a plain request must come before the next play. A counter that is recounted comes right with the
+/// next request, and a lost reply may have broken a connection. Neither must happen in a play that counts.
 bool RaceSchedule::needs_reset() const {
   const RacePlay& last = evidence().plays().back();
   return last.timing == Timing::kLostReply || last.acknowledged() == 0 || !last.problem.empty() ||
          !evidence().differences(evidence().plays().size() - 1).empty();
 }
 
+/// A round repeats its trial until each difference has repeated or has had its tries. Samples then follow as
+/// controls.
 std::optional<PlayOrder> RaceSchedule::next_trial() const {
   const RacePlay& trial = round_.value();
   const bool is_at_once = trial.timing == Timing::kAtOnce;
@@ -143,7 +151,7 @@ std::optional<PlayOrder> RaceSchedule::next_trial() const {
   std::int64_t controls = 0;
   bool awaits_repeat = false;
   bool has_repeated = false;
-  std::optional<Duration> awaits_control;  // with a hold of this length
+  std::optional<Duration> awaits_control;  // It has the length of the trial's hold.
   for (const std::size_t index : plays_of_round()) {
     const RacePlay& play = evidence().plays()[index];
     controls += play.is_sample ? 1 : 0;
@@ -151,18 +159,25 @@ std::optional<PlayOrder> RaceSchedule::next_trial() const {
     effective += play.is_trial() && play.problem.empty() && (!play.call || play.held > Duration()) ? 1 : 0;
     for (const RaceDifference& difference : evidence().differences(index)) {
       const bool repeats = evidence().first_of_repeated(difference, trial.senders).has_value();
-      (repeats ? has_repeated : awaits_repeat) = true;
+      has_repeated = has_repeated || repeats;
+      awaits_repeat = awaits_repeat || !repeats;
       if (repeats && !evidence().is_confirmed(difference, trial.senders)) awaits_control = play.held;
     }
   }
-  const std::int64_t least = !is_at_once ? (effective == 0 ? 2 : 1) : has_repeated ? 1 : kPairsAtOnce;
-  const std::int64_t most = is_at_once && !has_repeated ? kPairsAtOnceMax : kHeldPlaysMax;
+  // A held call makes the race certain, so one play is enough, with a second try if it took no effect.
+  std::int64_t least = !is_at_once && effective == 0 ? 2 : 1;
+  std::int64_t most = kHeldPlaysMax;
+  if (is_at_once && !has_repeated) {
+    least = kPairsAtOnce;
+    most = kPairsAtOnceMax;
+  }
   if (tries < least || (awaits_repeat && tries < most)) return order_of(trial);
   if (!awaits_control || controls >= RaceEvidence::kControls * 2) return std::nullopt;
   const bool is_reversed = trial.senders == Senders::kTwoMarks && controls % 2 == 1;
   PlayOrder order =
       order_of({"", "", trial.senders, is_reversed ? Timing::kReversed : Timing::kInTurn, true});
-  // The delay alone may change a value, such as a duration.
+  // The first control is held as long as the trial, because the delay alone may change a value, such as a
+  // duration.
   if (trial.timing == Timing::kHeld && controls == 0) {
     order.play.call = trial.call;
     order.hold = *awaits_control;
@@ -177,6 +192,7 @@ std::optional<PlayOrder> RaceSchedule::next_play(Duration now) {
   if (own.empty() || !needs_reset()) return next_trial();
   const std::vector<RacePlay>& plays = evidence().plays();
   const auto is_reset = [](const RacePlay& each) { return !each.is_trial() && !each.is_sample; };
+  // Resets are repeated until one succeeds, for at most `expect.recovery` from the first.
   const auto cause = std::find_if_not(plays.rbegin(), plays.rend(), is_reset);
   if (cause == plays.rbegin() || now < std::prev(cause)->began + plan_.expect_recovery) {
     PlayOrder reset = order_of({});
@@ -196,7 +212,10 @@ bool RaceSchedule::expects(const RacePlay& play) const {
     return !group.empty() &&
            evidence().are_alike(evidence().plays()[group.front()].reading.change, play.reading.change);
   }
+  // Nobody needs the change of a reset. The request that warms up is read to the end, to time its background
+  // work.
   if (!play.is_trial()) return round_.value().is_trial();
+  // An earlier trial with the same wrong change has already waited for it to come right.
   return evidence().differences(play).empty() ||
          std::ranges::any_of(evidence().plays(), [&](const auto& each) {
            return each.is_trial() && each.senders == play.senders &&
@@ -246,6 +265,7 @@ void RaceSchedule::add_trials(RunOutput& output) {
       add_trial({"", "", Senders::kOne, Timing::kLostReply, false, call}, call_name(call.text),
                 lost_replies_);
   }
+  // These come before the first round of the next request.
   races_.insert(races_.begin(), races.begin(), races.end());
   output.notes.push_back(
       fmt::format("{}: {} to a database, of which {} may write. It changes {}", request,
@@ -275,7 +295,7 @@ bool RaceSchedule::next_round(bool has_time, RunOutput& output) {
     if (queue->empty() || (queue == &reads_ && !has_time)) continue;
     round_ = std::move(queue->front());
     queue->pop_front();
-    evidence_[round_->request];
+    evidence_.try_emplace(round_->request);
     trials_ += round_->is_trial() ? 1 : 0;
     output.steps.push_back("round: " + round_->round);
     return true;

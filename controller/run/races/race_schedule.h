@@ -16,9 +16,9 @@ namespace ordeal {
 struct PlayOrder {
   RacePlay play;
   bool lists_calls = false;
-  Duration rest = {};   ///< for the work in the background, after each request
-  Duration still = {};  ///< an unexpected change is read again until it has stood still for this long
-  Duration hold = {};   ///< at most
+  Duration rest = {};   ///< Work in the background gets this long after each request.
+  Duration still = {};  ///< An unexpected change is read again until it has stood still for this long.
+  Duration hold = {};   ///< A call is held for at most this long.
 };
 
 class RaceSchedule {
@@ -26,7 +26,7 @@ class RaceSchedule {
   /// The references must outlive this.
   RaceSchedule(const Plan& plan, Tally& tally);
 
-  /// None: the round is over.
+  /// Returns nothing if the round is over.
   [[nodiscard]] std::optional<PlayOrder> next_play(Duration now);
   /// Whether there is no reason to wait for more of the change.
   [[nodiscard]] bool expects(const RacePlay& play) const;
@@ -34,7 +34,8 @@ class RaceSchedule {
     return evidence().are_alike(one, other);
   }
   void played(RacePlay play) { evidence_.at(round_.value().request).add(std::move(play)); }
-  /// Ends the round, and begins the next. False: there is none. `has_time`: for the calls that only read.
+  /// Ends the round and begins the next, or returns false if there is none. Rounds at calls that only read
+  /// begin only if `has_time`.
   [[nodiscard]] bool next_round(bool has_time, RunOutput& output);
 
  private:
@@ -51,14 +52,14 @@ class RaceSchedule {
 
   const Plan& plan_;
   Tally& tally_;
-  std::map<std::string, RaceEvidence> evidence_;  ///< by request
-  // The rounds to come, each as its first play.
+  std::map<std::string, RaceEvidence> evidence_;  ///< The key is the request's name.
+  // These queues hold the rounds to come, each as its first play.
   std::deque<RacePlay> races_;
   std::deque<RacePlay> lost_replies_;
   std::deque<RacePlay> reads_;
   std::optional<RacePlay> round_;
-  std::set<std::string> names_;  ///< of all rounds so far, also those that are not chosen
-  std::int64_t trials_ = 0;      ///< that have begun
+  std::set<std::string> names_;  ///< It has all rounds so far, also those that are not chosen.
+  std::int64_t trials_ = 0;      ///< It counts the rounds of trials that have begun.
 };
 
 }  // namespace ordeal

@@ -65,9 +65,13 @@ std::string race_sentence(const RacePlay& play, const RaceDifference& difference
           ? fmt::format("one request `{}` {}", play.request, effect_words(difference))
           : fmt::format("two requests `{}` with {} {}", play.request, marks, effect_words(difference));
   const std::string call = play.call ? terminal_text(play.call->text) : "";
-  text += play.timing == Timing::kLostReply ? fmt::format(". The reply to its call `{}` was lost", call)
-          : play.call                       ? fmt::format(". The first was held before `{}`", call)
-                                            : ". They were sent at once";
+  if (play.timing == Timing::kLostReply) {
+    text += fmt::format(". The reply to its call `{}` was lost", call);
+  } else if (play.call) {
+    text += fmt::format(". The first was held before `{}`", call);
+  } else {
+    text += ". They were sent at once";
+  }
   const auto refused =
       std::ranges::find_if(play.errors, [](const std::string& error) { return !error.empty(); });
   if (refused != play.errors.end())

@@ -5,7 +5,7 @@
 
 namespace ordeal::verdict {
 
-/// As in Witness::anomaly.
+/// Returns the finding's code, for Witness::anomaly.
 [[nodiscard]] std::string race_code(const RaceDifference& difference);
 [[nodiscard]] std::string race_sentence(const RacePlay& play, const RaceDifference& difference);
 

@@ -21,8 +21,8 @@ using report::RoundOutcome;
 struct PlayedRound {
   std::string name;
   const RaceEvidence* evidence = nullptr;
-  std::vector<std::size_t> plays = {};  ///< indexes into its evidence
-  std::vector<std::size_t> lines = {};  ///< of each in the history
+  std::vector<std::size_t> plays = {};  ///< These are indexes into its evidence.
+  std::vector<std::size_t> lines = {};  ///< Each play has its line in the history.
 };
 
 /// A difference in one play.
@@ -36,7 +36,7 @@ struct Showing {
   [[nodiscard]] const RacePlay& played() const { return round->evidence->plays()[play]; }
   [[nodiscard]] bool counts() const { return is_confirmed && difference.is_violation; }
   [[nodiscard]] std::string code() const { return counts() ? race_code(difference) : kDiffers; }
-  /// Equal for the showings of one finding.
+  /// Returns a key that is equal for the showings of one finding.
   [[nodiscard]] auto finding() const {
     return std::tuple(played().request, played().timing == Timing::kLostReply, difference.fact.table, code());
   }
@@ -67,7 +67,7 @@ class PlayedRaces {
   bool is_damaged = false;
 };
 
-/// One for each finding. If a play has too many rows or too few, all else that differs follows from that.
+/// Returns one showing for each finding of the round.
 std::vector<Showing> showings_of(const PlayedRound& round) {
   std::vector<Showing> all;
   const RaceEvidence& evidence = *round.evidence;
@@ -76,17 +76,19 @@ std::vector<Showing> showings_of(const PlayedRound& round) {
       const Showing showing{&round, round.plays[i], round.lines[i], difference,
                             evidence.is_confirmed(difference, evidence.plays()[round.plays[i]].senders)};
       if (std::ranges::count(all, showing.finding(), &Showing::finding) == 0) all.push_back(showing);
+      // If a play has too many rows or too few, all else that differs follows from that.
       if (difference.fact.aspect == RowFact::Aspect::kAdded && (showing.counts() || !difference.is_violation))
         break;
     }
   }
+  // Beside a violation, a mere difference would only distract.
   if (std::ranges::any_of(all, &Showing::counts))
     std::erase_if(all, [](const auto& each) { return !each.counts(); });
   return all;
 }
 
 Value finding_value(const std::vector<Showing>& showings) {
-  // A held call names the statement, and repeats at will.
+  // A showing with a held call is preferred, because it names the statement, and can be repeated at will.
   const auto held =
       std::ranges::find_if(showings, [](const Showing& each) { return each.played().call.has_value(); });
   const Showing& shown = held != showings.end() ? *held : showings.front();
@@ -111,7 +113,8 @@ Value::List race_findings(const PlayedRaces& races) {
     for (Showing& showing : showings_of(round)) {
       auto same = std::ranges::find(findings, showing.finding(),
                                     [](const auto& each) { return each.front().finding(); });
-      (same == findings.end() ? findings.emplace_back() : *same).push_back(std::move(showing));
+      if (same == findings.end()) same = findings.emplace(findings.end());
+      same->push_back(std::move(showing));
     }
   }
   std::stable_partition(findings.begin(), findings.end(),
@@ -149,7 +152,14 @@ void name_unchecked(const std::string& request, const RaceEvidence& evidence, Fi
                             fmt::format("the calls of `{}` after its first {}", request, kCallsListedMax));
 }
 
-/// Why the round says less than it should. Empty: it does not.
+std::string doubt_of_trial(const RacePlay& play) {
+  if (!play.problem.empty()) return play.problem;
+  if (play.call && play.held == Duration()) return "the request did not make this call";
+  if (play.acknowledged() == 0 && play.senders != Senders::kOne) return "both requests were refused";
+  return "";
+}
+
+/// Returns why the round proves nothing, or an empty text if one of its trials took effect.
 std::string doubt_of(const PlayedRound& round) {
   const std::vector<RacePlay>& plays = round.evidence->plays();
   if (!round.evidence->why_untestable().empty()) return "the request cannot be tested";
@@ -157,10 +167,7 @@ std::string doubt_of(const PlayedRound& round) {
   for (const std::size_t index : round.plays) {
     const RacePlay& play = plays[index];
     if (!play.is_trial()) continue;
-    why = !play.problem.empty()                                       ? play.problem
-          : play.call && play.held == Duration()                      ? "the request did not make this call"
-          : play.acknowledged() == 0 && play.senders != Senders::kOne ? "both requests were refused"
-                                                                      : "";
+    why = doubt_of_trial(play);
     if (why.empty()) break;
   }
   return why;
@@ -233,6 +240,7 @@ std::vector<report::RoundResult> race_rounds(const HistoryTable& history) {
     round.outcome = round.why.empty() ? RoundOutcome::kPassed : RoundOutcome::kInconclusive;
     for (const std::size_t index : played.plays) {
       const RacePlay& play = played.evidence->plays()[index];
+      // The resets and controls of a round of trials are not part of its requests.
       if (!play.is_trial() && played.evidence->plays()[played.plays.front()].is_trial()) continue;
       round.requests += play.errors.size();
       round.served += static_cast<std::uint64_t>(play.acknowledged());
