@@ -6,4 +6,4 @@ ordeal_library(workloads
   SOURCES bank.cc catalog.cc counter.cc crdt_counter.cc crdt_register.cc crdt_set.cc key_pool.cc long_fork.cc options.cc queue.cc register.cc rw_register.cc script.cc
           set.cc unique_ids.cc causal_session.cc crdt_map.cc
           kafka.cc lock.cc maelstrom.cc maelstrom_checks.cc models.cc mutex.cc
-  DEPS ordeal::common ordeal::checker_base ordeal::consistency ordeal::linearizability ordeal::simple_checkers)
+  DEPS ordeal::common ordeal::checker_base ordeal::consistency ordeal::linearizability ordeal::simple_checkers ordeal::yaml)

@@ -5,6 +5,8 @@
 //   kOptions                an array of IntegerOption<Options>, as a plan names them;
 //   a constructor that takes Options.
 
+#include "common/text_parts.h"
+#include "common/yaml/fields.h"
 #include "workloads/kind.h"
 
 #include <fmt/format.h>
@@ -14,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace ordeal {
 
@@ -49,14 +52,12 @@ class IntegerKind {
  private:
   using Options = typename W::Options;
 
-  static Options take(OptionReader& reader) {
-    Options options;
-    for (const auto& option : W::kOptions) reader.integer(option.name, options.*option.member);
-    return options;
-  }
-
-  static void read(OptionReader& reader, WorkloadOptions& options) {
-    const Options taken = take(reader);
+  static void read(const YamlNode& node, const std::string& path, WorkloadOptions& options) {
+    Options taken;
+    std::vector<yaml::Field> fields = {yaml::text_field("name", options.name)};
+    for (const auto& option : W::kOptions)
+      fields.push_back(yaml::integer_field(option.name, taken.*option.member));
+    yaml::read_map(node, path, fields);
     Value::Map members;
     for (const auto& option : W::kOptions) members.emplace(option.name, fmt::to_string(taken.*option.member));
     options.value = std::move(members);
@@ -64,9 +65,12 @@ class IntegerKind {
 
   /// A plan that does not say anything of its workload was never read.
   static Options options_of(const WorkloadOptions& options) {
-    const Value none{Value::Map()};
-    OptionReader reader(options.value.is_nil() ? none : options.value, "workload");
-    return take(reader);
+    Options taken;
+    for (const auto& option : W::kOptions) {
+      if (const std::string* text = options.value.member(option.name).as_string())
+        taken.*option.member = to_number<std::uint32_t>(*text).value();
+    }
+    return taken;
   }
 
   static std::optional<OptionProblem> check(const WorkloadOptions& options, const LoadShape& /*load*/) {

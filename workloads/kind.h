@@ -2,6 +2,8 @@
 // A workload as the catalogue lists it, and what a plan says of it. Each workload reads, checks and prints
 // its own options in its own file.
 
+#include "common/time.h"
+#include "common/value.h"
 #include "workloads/options.h"
 #include "workloads/register.h"
 #include "workloads/script.h"
@@ -14,6 +16,8 @@
 #include <vector>
 
 namespace ordeal {
+
+struct YamlNode;
 
 /// The options of register and script have types, because the simulator draws and edits them; those of every
 /// other workload are `value`.
@@ -36,8 +40,8 @@ struct WorkloadKind {
   std::string_view name;
   std::string_view text;  ///< what it is, in a line
   std::string_view asks;  ///< the operations that a client must have, and what they answer, in a line
-  /// Takes what a plan says, but for the name.
-  void (*read)(OptionReader& reader, WorkloadOptions& options);
+  /// Reads the section `workload` of a plan. Throws as the readers of common/yaml/fields.h do.
+  void (*read)(const YamlNode& node, const std::string& path, WorkloadOptions& options);
   std::optional<OptionProblem> (*check)(const WorkloadOptions& options, const LoadShape& load);
   /// YAML of what `read` takes, each line with two blanks before it.
   std::string (*print)(const WorkloadOptions& options);

@@ -1,6 +1,9 @@
 #include "workloads/register.h"
 
 #include "checkers/linearizability/linearizable.h"
+#include "common/text_parts.h"
+#include "common/user_text.h"
+#include "common/yaml/fields.h"
 #include "workloads/key_pool.h"
 #include "workloads/kind.h"
 
@@ -38,20 +41,36 @@ std::string print_skew(std::uint32_t hundredths) {
   return fmt::format("{}.{:02}", hundredths / 100, hundredths % 100);
 }
 
-void read_registers(OptionReader& reader, WorkloadOptions& options) {
-  reader.integer("keys", options.keys);
-  reader.integer("operations_per_key", options.operations_per_key);
-  reader.integer("concurrency_per_key", options.concurrency_per_key);
-  reader.choice("values", options.unique_values, "unique", "small");
-  reader.integer("value_size", options.value_size);
+/// In hundredths.
+std::uint32_t read_skew(const YamlNode& node, const std::string& path) {
+  const std::string& text = yaml::read_text(node, path);
+  const std::size_t point = std::min(text.find('.'), text.size());
+  const std::string decimals = text.substr(std::min(point + 1, text.size()));
+  const auto number = to_number<std::uint32_t>(text.substr(0, point) + (decimals + "00").substr(0, 2));
+  if (point == 0 || decimals.size() > 2 || !number)
+    yaml::fail(node, fmt::format("{} must be a number such as 1.5, with at most two decimals, not '{}'", path,
+                                 terminal_text(text)));
+  return *number;
+}
+
+void read_mix(const YamlNode& node, const std::string& path, WorkloadOptions& options) {
   // What a mix leaves out is left out of the load.
-  if (reader.has("mix")) options.read_weight = options.write_weight = options.cas_weight = 0;
-  reader.map("mix", [&](OptionReader& mix) {
-    mix.integer("read", options.read_weight);
-    mix.integer("write", options.write_weight);
-    mix.integer("cas", options.cas_weight);
-  });
-  reader.hundredths("skew", options.skew_hundredths);
+  options.read_weight = options.write_weight = options.cas_weight = 0;
+  yaml::read_map(
+      node, path,
+      {yaml::integer_field("read", options.read_weight), yaml::integer_field("write", options.write_weight),
+       yaml::integer_field("cas", options.cas_weight)});
+}
+
+void read_registers(const YamlNode& node, const std::string& path, WorkloadOptions& options) {
+  using namespace yaml;
+  read_map(node, path,
+           {text_field("name", options.name), integer_field("keys", options.keys),
+            integer_field("operations_per_key", options.operations_per_key),
+            integer_field("concurrency_per_key", options.concurrency_per_key),
+            choice_field("values", options.unique_values, "unique", "small"),
+            integer_field("value_size", options.value_size), part_field("mix", options, read_mix),
+            value_field("skew", options.skew_hundredths, read_skew)});
 }
 
 std::optional<OptionProblem> check_registers(const WorkloadOptions& options, const LoadShape& load) {

@@ -2,6 +2,7 @@
 
 #include "checkers/linearizability/linearizable.h"
 #include "common/duration.h"
+#include "common/yaml/fields.h"
 #include "workloads/kind.h"
 
 #include <fmt/format.h>
@@ -14,21 +15,25 @@
 namespace ordeal {
 namespace {
 
-void read_operation(OptionReader& item, ScriptedOp& op) {
-  item.duration("at", op.at);
-  item.integer("client", op.client);
-  item.text("f", op.f);
-  item.text("key", op.key);
-  item.value("value", op.value);
+ScriptedOp read_operation(const YamlNode& node, const std::string& path) {
+  using namespace yaml;
+  ScriptedOp op;
+  read_map(node, path,
+           {duration_field("at", op.at),
+            integer_field("client", op.client),
+            text_field("f", op.f),
+            text_field("key", op.key),
+            {"value", [&](const YamlNode& value, const std::string&) { op.value = yaml_value(value); }}});
+  return op;
 }
 
-void read_script(OptionReader& reader, WorkloadOptions& options) {
-  reader.list("operations",
-              [&](OptionReader& item) { read_operation(item, options.operations.emplace_back()); });
+void read_script(const YamlNode& node, const std::string& path, WorkloadOptions& options) {
+  std::vector<yaml::Field> fields = {yaml::text_field("name", options.name),
+                                     yaml::list_field("operations", options.operations, read_operation)};
   // Plans that had a script put where a register was may have these left; they never meant anything.
-  Value left;
   for (const char* name : {"keys", "operations_per_key", "concurrency_per_key", "values", "mix"})
-    reader.value(name, left);
+    fields.emplace_back(name, [](const YamlNode&, const std::string&) {});
+  yaml::read_map(node, path, fields);
 }
 
 std::optional<OptionProblem> check_scripted(const ScriptedOp& op, std::size_t number, const LoadShape& load) {

@@ -1,6 +1,7 @@
 #include "workloads/unique_ids.h"
 
 #include "checkers/simple/unique_ids.h"
+#include "common/yaml/fields.h"
 #include "workloads/kind.h"
 
 namespace ordeal {
@@ -16,7 +17,9 @@ const WorkloadKind& unique_ids_kind() {
       "unique-ids",
       "generated ids, which must all be different",
       "generate -> a new id, which is a number or a string",
-      [](OptionReader&, WorkloadOptions&) {},
+      [](const YamlNode& node, const std::string& path, WorkloadOptions& options) {
+        yaml::read_map(node, path, {yaml::text_field("name", options.name)});
+      },
       [](const WorkloadOptions&, const LoadShape&) -> std::optional<OptionProblem> { return std::nullopt; },
       [](const WorkloadOptions&) { return std::string(); },
       [](const WorkloadOptions&) -> std::unique_ptr<Workload> {

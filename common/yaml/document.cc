@@ -385,6 +385,24 @@ YamlNode build(const std::string& text, const YamlFile& file, const YamlLimits& 
   return builder.take_root();
 }
 
+/// The item that `path` starts with, whose name is taken off the path. Null if there is none.
+const YamlNode* step_into(const YamlNode& node, std::string_view& path) {
+  const YamlNode* found = nullptr;
+  std::size_t length = 0;
+  for (std::size_t i = 0; i < node.items.size(); ++i) {
+    const std::string name = node.is_list() ? fmt::format("[{}]", i) : node.items[i].key;
+    const bool fits = path.starts_with(name) &&
+                      (path.size() == name.size() || path[name.size()] == '.' || path[name.size()] == '[');
+    // A key may contain dots, as a file's name does, so the longest one counts.
+    if (!fits || name.size() < length) continue;
+    found = &node.items[i];
+    length = name.size();
+  }
+  path.remove_prefix(length);
+  if (path.starts_with('.')) path.remove_prefix(1);
+  return found;
+}
+
 }  // namespace
 
 const YamlNode* YamlNode::find(std::string_view name) const {
@@ -401,6 +419,29 @@ const YamlNode& YamlNode::at(std::string_view name) const {
 
 std::string YamlNode::place() const {
   return fmt::format("{}:{}", file.name(), line);
+}
+
+Value yaml_value(const YamlNode& node) {
+  if (node.is_scalar()) return node.text;
+  if (node.is_list()) {
+    Value::List items;
+    items.reserve(node.items.size());
+    for (const YamlNode& item : node.items) items.push_back(yaml_value(item));
+    return items;
+  }
+  if (!node.is_map()) return {};
+  Value::Map members;
+  for (const YamlNode& member : node.items) members[member.key] = yaml_value(member);
+  return members;
+}
+
+YamlPlace find_in_yaml(const YamlNode& root, std::string_view path) {
+  YamlPlace place;
+  for (const YamlNode* node = step_into(root, path); node != nullptr; node = step_into(*node, path)) {
+    place = {node->line, path.empty() && !node->is_null()};
+    if (path.empty()) break;
+  }
+  return place;
 }
 
 Result<YamlNode> load_yaml(std::string_view text, std::string_view name, const YamlLimits& limits) {

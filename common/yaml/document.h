@@ -4,6 +4,7 @@
 // (common/README.md).
 
 #include "common/result.h"
+#include "common/value.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -35,7 +36,7 @@ struct YamlNode {
   std::string text = {};             ///< of a scalar
   std::vector<YamlNode> items = {};  ///< of a list or a map, in the order of the file; keys are unique
   YamlFile file = {};                ///< stays with a node that is copied into another document
-  int line = 1;                      ///< of its key, if it has one
+  int line = 1;                      ///< of its key, if it has one; 0: it is not from a file
   bool plain = false;  ///< a scalar without quotes or a tag, which may mean a number or a boolean
 
   [[nodiscard]] bool is_null() const { return kind == Kind::kNull; }
@@ -49,6 +50,16 @@ struct YamlNode {
   /// "file:line".
   [[nodiscard]] std::string place() const;
 };
+
+/// Everything below a node. Single values are text, and an empty one is nil.
+[[nodiscard]] Value yaml_value(const YamlNode& node);
+
+struct YamlPlace {
+  int line = 1;        ///< of the part, else of what it is in
+  bool found = false;  ///< the part itself is there, and is not empty
+};
+/// `path` is such as "faults.events[1].when".
+[[nodiscard]] YamlPlace find_in_yaml(const YamlNode& root, std::string_view path);
 
 /// The number of values and the bytes of their text count what each alias stands for.
 struct YamlLimits {

@@ -30,10 +30,29 @@ std::uint64_t at_most(std::uint64_t value, std::uint64_t high, const YamlNode& n
   return value;
 }
 
+std::string_view without_line_end(std::string_view text) {
+  return text.substr(0, text.find_last_not_of(" \n") + 1);
+}
+
+std::vector<std::string_view> keys_of(const std::vector<Field>& fields) {
+  std::vector<std::string_view> keys;
+  keys.reserve(fields.size());
+  for (const Field& field : fields) keys.push_back(field.first);
+  return keys;
+}
+
+std::string path_of(const YamlNode& member, const std::string& parent) {
+  return parent.empty() ? member.key : parent + "." + member.key;
+}
+
 }  // namespace
 
 void fail(const YamlNode& node, std::string_view message) {
-  throw FieldError{fmt::format("{}: {}", node.place(), message)};
+  throw FieldError{node.line == 0 ? std::string(message) : fmt::format("{}: {}", node.place(), message)};
+}
+
+void fail_at(const YamlNode& root, std::string_view path, std::string_view message) {
+  fail({.file = root.file, .line = find_in_yaml(root, path).line}, message);
 }
 
 const std::vector<YamlNode>& members_of(const YamlNode& node, std::string_view path) {
@@ -59,12 +78,28 @@ std::size_t check_key(const YamlNode& member, const std::vector<std::string_view
                            fmt::join(keys, ", "), hint));
 }
 
+void check_keys(const YamlNode& node, const std::string& what, const std::vector<std::string_view>& keys) {
+  for (const YamlNode& member : members_of(node, what)) check_key(member, keys, " in " + what);
+}
+
+const YamlNode& required_member(const YamlNode& node, std::string_view key, std::string_view what) {
+  const YamlNode* member = node.find(key);
+  if (member == nullptr) fail(node, fmt::format("{} lacks '{}'", what, key));
+  return *member;
+}
+
 void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields) {
-  std::vector<std::string_view> keys;
-  keys.reserve(fields.size());
-  for (const Field& field : fields) keys.push_back(field.first);
+  const std::vector<std::string_view> keys = keys_of(fields);
   for (const YamlNode& member : members_of(node, path))
-    fields[check_key(member, keys)].second(member, path.empty() ? member.key : path + "." + member.key);
+    fields[check_key(member, keys)].second(member, path_of(member, path));
+}
+
+void read_map_in_order(const YamlNode& node, const std::string& path, const std::vector<Field>& fields) {
+  const std::vector<std::string_view> keys = keys_of(fields);
+  for (const YamlNode& member : members_of(node, path)) check_key(member, keys);
+  for (const auto& [key, read] : fields) {
+    if (const YamlNode* member = node.find(key)) read(*member, path_of(*member, path));
+  }
 }
 
 const std::string& read_text(const YamlNode& node, std::string_view path) {
@@ -72,7 +107,34 @@ const std::string& read_text(const YamlNode& node, std::string_view path) {
   return node.text;
 }
 
+std::string read_trimmed(const YamlNode& node, std::string_view path) {
+  const std::string_view text = without_line_end(read_text(node, path));
+  if (text.empty()) fail(node, fmt::format("{} is empty. Give it a value", path));
+  return std::string(text);
+}
+
+std::vector<std::string> read_comma_list(const YamlNode& node, const std::string& path) {
+  std::vector<std::string> names;
+  if (node.is_list()) {
+    list_field("", names, read_trimmed).second(node, path);
+  } else {
+    names.emplace_back();
+    for (const char c : read_trimmed(node, path)) {
+      if (c == ',') names.emplace_back();
+      if (c != ',' && c != ' ') names.back() += c;
+    }
+  }
+  if (names.empty()) fail(node, path + " is empty. Give it a value");
+  return names;
+}
+
+bool read_boolean(const YamlNode& node, const std::string& path) {
+  const Result<bool> truth = parse_boolean(without_line_end(read_text(node, path)));
+  return truth.ok() ? *truth : read_choice(node, path, {"true", "false"}) == 0;
+}
+
 std::vector<std::string> read_texts(const YamlNode& node, const std::string& path) {
+  if (node.is_map()) fail_kind(node, path, "a single value or a list");
   if (!node.is_list()) return {read_text(node, path)};
   std::vector<std::string> texts;
   list_field("", texts, read_text).second(node, path);
@@ -103,7 +165,7 @@ std::uint32_t read_share(const YamlNode& node, const std::string& path, std::uin
 
 std::size_t read_choice(const YamlNode& node, const std::string& path,
                         const std::vector<std::string_view>& choices) {
-  const std::string word = ascii_lower(read_text(node, path));
+  const std::string word = ascii_lower(without_line_end(read_text(node, path)));
   const auto found = std::find(choices.begin(), choices.end(), word);
   if (found != choices.end()) return static_cast<std::size_t>(found - choices.begin());
   fail(node, fmt::format("{} is '{}'; allowed: {}{}", path, terminal_text(node.text),
@@ -128,11 +190,14 @@ Field text_field(std::string_view name, std::string& into) {
   return value_field(name, into, read_text);
 }
 
-Field boolean_field(std::string_view name, bool& into) {
+Field texts_field(std::string_view name, std::vector<std::string>& into) {
   return {name, [&into](const YamlNode& node, const std::string& path) {
-            const Result<bool> truth = parse_boolean(read_text(node, path));
-            into = truth.ok() ? *truth : read_choice(node, path, {"true", "false"}) == 0;
+            if (!node.is_null()) into = read_texts(node, path);
           }};
+}
+
+Field boolean_field(std::string_view name, bool& into) {
+  return value_field(name, into, read_boolean);
 }
 
 Field choice_field(std::string_view name, bool& into, std::string_view yes, std::string_view no) {

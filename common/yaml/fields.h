@@ -1,7 +1,7 @@
 #pragma once
-// The pieces from which the readers of plans, lessons and experiments are built: one field for each kind of
-// value. All of them throw FieldError, so call them only inside read_document, which catches it. A `path` is
-// the name of a setting in messages: "faults.events[1].for".
+// The pieces from which the readers of plans, systems, lessons and experiments are built: one field for each
+// kind of value. All of them throw FieldError, so call them only inside read_document, which catches it. A
+// `path` is the name of a setting in messages: "faults.events[1].for".
 
 #include "common/result.h"
 #include "common/time.h"
@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +24,8 @@ struct FieldError {
 };
 
 [[noreturn]] void fail(const YamlNode& node, std::string_view message);
+/// Fails at the line of the setting `path`, or of the section that lacks it.
+[[noreturn]] void fail_at(const YamlNode& root, std::string_view path, std::string_view message);
 
 /// What `read` makes of a loaded document. An error of the loader is passed on. A FieldError is
 /// kInvalidArgument.
@@ -47,15 +50,26 @@ using Field = std::pair<std::string_view, Read>;
 
 /// Gives each member to its field, and refuses unknown members. An empty section counts as an empty map.
 void read_map(const YamlNode& node, const std::string& path, const std::vector<Field>& fields);
+/// The same in the order of the fields, not of the file, so that a field can rely on those before it.
+void read_map_in_order(const YamlNode& node, const std::string& path, const std::vector<Field>& fields);
 /// Refuses the member unless its key is one of `keys`, and gives its index. `where` is such as " in runs".
 std::size_t check_key(const YamlNode& member, const std::vector<std::string_view>& keys,
                       std::string_view where = "");
+/// Refuses a map that has other keys. `what` names the map, such as "a check".
+void check_keys(const YamlNode& node, const std::string& what, const std::vector<std::string_view>& keys);
+/// Refuses a map that lacks the key. `what` names the map.
+const YamlNode& required_member(const YamlNode& node, std::string_view key, std::string_view what);
 /// The members of a map whose keys are free. An empty section has none.
 const std::vector<YamlNode>& members_of(const YamlNode& node, std::string_view path);
 /// An empty section counts as an empty list.
 [[nodiscard]] const std::vector<YamlNode>& items_of(const YamlNode& node, std::string_view path);
 
 [[nodiscard]] const std::string& read_text(const YamlNode& node, std::string_view path);
+/// Drops the blanks and line feeds at its end, which a YAML block has. It must not be empty.
+[[nodiscard]] std::string read_trimmed(const YamlNode& node, std::string_view path);
+/// `a,b` or `[a, b]`. It must not be empty.
+[[nodiscard]] std::vector<std::string> read_comma_list(const YamlNode& node, const std::string& path);
+[[nodiscard]] bool read_boolean(const YamlNode& node, const std::string& path);
 /// A single value counts as a list of one.
 [[nodiscard]] std::vector<std::string> read_texts(const YamlNode& node, const std::string& path);
 [[nodiscard]] std::uint64_t read_integer(const YamlNode& node, const std::string& path, std::uint64_t high);
@@ -88,15 +102,26 @@ template <class Item, class Reader, class... More>
           }};
 }
 /// The same for each member of a map whose keys are free.
-template <class Map, class Reader>
-[[nodiscard]] Field map_field(std::string_view name, Map& into, Reader read) {
-  return {name, [read, &into](const YamlNode& node, const std::string& path) {
+template <class Map, class Reader, class... More>
+[[nodiscard]] Field map_field(std::string_view name, Map& into, Reader read, More... more) {
+  return {name, [=, &into](const YamlNode& node, const std::string& path) {
             for (const YamlNode& member : members_of(node, path))
-              into[member.key] = read(member, path + "." + member.key);
+              into[member.key] = read(member, path + "." + member.key, more...);
+          }};
+}
+/// As map_field, for a list that is sorted by the keys.
+template <class Item, class Reader, class... More>
+[[nodiscard]] Field sorted_field(std::string_view name, std::vector<Item>& into, Reader read, More... more) {
+  return {name, [=, &into](const YamlNode& node, const std::string& path) {
+            std::map<std::string, Item> sorted;
+            map_field("", sorted, read, more...).second(node, path);
+            for (auto& member : sorted) into.push_back(std::move(member.second));
           }};
 }
 
 [[nodiscard]] Field text_field(std::string_view name, std::string& into);
+/// As read_texts, but a key without a value leaves `into` as it is.
+[[nodiscard]] Field texts_field(std::string_view name, std::vector<std::string>& into);
 [[nodiscard]] Field boolean_field(std::string_view name, bool& into);
 /// True for the first of the two choices.
 [[nodiscard]] Field choice_field(std::string_view name, bool& into, std::string_view yes,
@@ -129,6 +154,12 @@ template <class Enum, class Names>
 [[nodiscard]] Field enum_field(std::string_view name, Enum& into, const Names& names) {
   return {name, [&into, &names](const YamlNode& node, const std::string& path) {
             into = static_cast<Enum>(read_choice(node, path, {names.begin(), names.end()}));
+          }};
+}
+template <class Enum, class Names>
+[[nodiscard]] Field enum_field(std::string_view name, std::optional<Enum>& into, const Names& names) {
+  return {name, [&into, &names](const YamlNode& node, const std::string& path) {
+            enum_field("", into.emplace(), names).second(node, path);
           }};
 }
 

@@ -95,7 +95,18 @@ Status apply_challenge(Values& values, MaelstromTest& test) {
 
 // --- Nodes and load ---------------------------------------------------------------------------------------
 
-Status choose_nodes(MaelstromFlags& flags, Plan& plan, Value::Map& section) {
+/// The value of a flag has no line that a message could name.
+YamlNode flag_value(std::string key, std::string text) {
+  return {.kind = YamlNode::Kind::kScalar, .key = std::move(key), .text = std::move(text), .line = 0};
+}
+
+YamlNode flag_list(std::string key, const std::vector<std::string>& texts) {
+  YamlNode list{.kind = YamlNode::Kind::kList, .key = std::move(key), .line = 0};
+  for (const std::string& text : texts) list.items.push_back(flag_value("", text));
+  return list;
+}
+
+Status choose_nodes(MaelstromFlags& flags, Plan& plan, YamlNode& section) {
   std::string listed = take(flags.values, "nodes");
   if (const std::string file = take(flags.values, "nodes-file"); !file.empty()) {
     const Result<std::string> text = os::read_file(file);
@@ -113,7 +124,7 @@ Status choose_nodes(MaelstromFlags& flags, Plan& plan, Value::Map& section) {
     return invalid_argument(fmt::format("--nodes takes names. Did you mean --node-count {}?", names.front()));
   if (names.empty()) names = {"n1", "n2", "n3", "n4", "n5"};
   plan.nodes = static_cast<std::uint32_t>(names.size());
-  section["node_names"] = Value::List(names.begin(), names.end());
+  section.items.push_back(flag_list("node_names", names));
   return {};
 }
 
@@ -213,17 +224,18 @@ Status choose_faults(const std::string& names, const std::string& interval_text,
 // --- The rest ---------------------------------------------------------------------------------------------
 
 /// The remaining flags have the names of the section's keys.
-void add_to_section(const Values& values, Value::Map& section) {
+void add_to_section(const Values& values, YamlNode& section) {
   for (const auto& [flag, text] : values) {
     std::string key = flag;
     std::ranges::replace(key, '-', '_');
     const bool bare = text.find_first_not_of("0123456789.") == std::string::npos;
     const bool of_seconds = flag == "init-timeout" || flag == "final-wait";
-    section[key] = text + (!bare ? "" : flag.ends_with("latency") ? "ms" : of_seconds ? "s" : "");
+    const char* unit = !bare ? "" : flag.ends_with("latency") ? "ms" : of_seconds ? "s" : "";
+    section.items.push_back(flag_value(key, text + unit));
     if (flag != "consistency-models") continue;
     std::vector<std::string> models = split_words(text);
     std::ranges::replace(models, std::string("strong-serializable"), "strict-serializable");
-    section[key] = Value::List(models.begin(), models.end());
+    section.items.back() = flag_list(key, models);
   }
 }
 
@@ -264,7 +276,7 @@ std::vector<std::string_view> challenge_names() {
 Result<MaelstromTest> make_maelstrom_test(MaelstromFlags flags, std::uint64_t seed) {
   MaelstromTest test;
   Plan& plan = test.plan;
-  Value::Map section = {{"args", Value::List(flags.args.begin(), flags.args.end())}};
+  YamlNode section{.kind = YamlNode::Kind::kMap, .items = {flag_list("args", flags.args)}};
   warn_of_dashes(flags.args, test.notes);
   Status status = apply_challenge(flags.values, test);
   if (status.ok()) status = choose_nodes(flags, plan, section);
@@ -274,14 +286,13 @@ Result<MaelstromTest> make_maelstrom_test(MaelstromFlags flags, std::uint64_t se
   const std::string interval = take(flags.values, "nemesis-interval", "10");
   add_to_section(flags.values, section);
 
-  const Value value = std::move(section);
-  OptionReader reader(value, "maelstrom");
-  read_maelstrom_section(reader, plan);
-  if (const auto problem = reader.finish()) {
-    const std::string rest =
-        problem->whole ? problem->message.substr(problem->path.size()) : " " + problem->message;
-    return invalid_argument(flag_of(problem->path) + rest);
-  }
+  const Result<bool> read = yaml::read_document(section, [&](const YamlNode& given) {
+    for (const auto& [key, read_flag] : maelstrom_fields(plan)) {
+      if (const YamlNode* value = given.find(key)) read_flag(*value, flag_of(value->key));
+    }
+    return true;
+  });
+  if (!read.ok()) return read.error();
   plan.seed = seed;
   plan.expect_faults = 0;
   plan.expect_operations = operations_expected(plan, 1);

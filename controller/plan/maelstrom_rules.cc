@@ -1,30 +1,21 @@
 #include "controller/plan/maelstrom_rules.h"
 
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/plan/common_rules.h"
 #include "controller/plan/system_kind.h"
 #include "workloads/catalog.h"
 #include "workloads/maelstrom_checks.h"
+#include "workloads/options.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace ordeal {
 namespace maelstrom_rules {
 namespace {
-
-/// A single value counts as a list of one. Anything else becomes a text that no rule accepts.
-void read_texts(OptionReader& reader, std::string_view name, std::vector<std::string>& into) {
-  Value value;
-  reader.value(name, value);
-  if (value.is_nil()) return;
-  into.clear();
-  for (const Value& item : value.as_list() != nullptr ? *value.as_list() : Value::List(1, value))
-    into.push_back(item.as_string() != nullptr ? *item.as_string() : std::string(1, '\0'));
-}
 
 std::string print_texts(const std::vector<std::string>& texts) {
   std::vector<std::string> quoted(texts.size());
@@ -33,11 +24,9 @@ std::string print_texts(const std::vector<std::string>& texts) {
 }
 
 /// Negative if it is not a number.
-double read_fraction(const std::string& text) {
-  if (text == "total") return 1;
-  double fraction = -1;
-  const char* end = text.data() + text.size();
-  return std::from_chars(text.data(), end, fraction).ptr == end ? fraction : -1;
+double read_fraction(const YamlNode& node, const std::string& path) {
+  const std::string& text = yaml::read_text(node, path);
+  return text == "total" ? 1 : to_number<double>(text).value_or(-1);
 }
 
 /// A name is also the name of a file, and stands unescaped in messages.
@@ -108,34 +97,32 @@ bool may_be_own_workload(std::string_view name) {
   return is_declarable_name(name) && !is_maelstrom_workload(name) && find_workload(name) == nullptr;
 }
 
-void read_maelstrom_section(OptionReader& reader, Plan& plan) {
-  using namespace maelstrom_rules;
+std::vector<yaml::Field> maelstrom_fields(Plan& plan) {
+  using namespace yaml;
   MaelstromPlan& section = plan.maelstrom.emplace();
-  reader.text("bin", section.bin);
-  read_texts(reader, "args", section.args);
   plan.workload.name = "lin-kv";
-  reader.text("workload", plan.workload.name);
-  read_texts(reader, "node_names", section.node_names);
-  reader.duration("rate_per", plan.load.per);
-  reader.text("topology", section.topology);
-  reader.duration("latency", section.latency);
-  reader.text("latency_dist", section.latency_dist);
-  reader.duration("init_timeout", section.init_timeout);
-  reader.duration("final_wait", section.final_wait);
-  read_texts(reader, "consistency_models", section.workload.consistency_models);
-  reader.integer("key_count", section.workload.key_count);
-  reader.integer("max_txn_length", section.workload.max_txn_length);
-  reader.integer("max_writes_per_key", section.workload.max_writes_per_key);
-  std::string availability = "0";
-  reader.text("availability", availability);
-  section.workload.availability = read_fraction(availability);
-  reader.choice("strict", section.workload.strict, "true", "false");
-  reader.integer("max_msgs_per_op", section.max_msgs_per_op);
-  reader.duration("max_median_latency", section.max_median_latency);
-  reader.duration("max_latency", section.max_latency);
-  reader.choice("log_stderr", section.log_stderr, "true", "false");
-  reader.choice("log_net_send", section.log_net_send, "true", "false");
-  reader.choice("log_net_recv", section.log_net_recv, "true", "false");
+  return {text_field("bin", section.bin),
+          texts_field("args", section.args),
+          text_field("workload", plan.workload.name),
+          texts_field("node_names", section.node_names),
+          duration_field("rate_per", plan.load.per),
+          text_field("topology", section.topology),
+          duration_field("latency", section.latency),
+          text_field("latency_dist", section.latency_dist),
+          duration_field("init_timeout", section.init_timeout),
+          duration_field("final_wait", section.final_wait),
+          texts_field("consistency_models", section.workload.consistency_models),
+          integer_field("key_count", section.workload.key_count),
+          integer_field("max_txn_length", section.workload.max_txn_length),
+          integer_field("max_writes_per_key", section.workload.max_writes_per_key),
+          value_field("availability", section.workload.availability, maelstrom_rules::read_fraction),
+          boolean_field("strict", section.workload.strict),
+          integer_field("max_msgs_per_op", section.max_msgs_per_op),
+          duration_field("max_median_latency", section.max_median_latency),
+          duration_field("max_latency", section.max_latency),
+          boolean_field("log_stderr", section.log_stderr),
+          boolean_field("log_net_send", section.log_net_send),
+          boolean_field("log_net_recv", section.log_net_recv)};
 }
 
 std::string print_maelstrom_section(const Plan& plan) {
@@ -178,7 +165,8 @@ std::optional<PlanProblem> find_problem_of_maelstrom(const Plan& plan) {
   const bool marks_latency = section.max_median_latency != Duration() || section.max_latency != Duration();
   return first_problem({
       unless(!section.bin.empty(), "maelstrom.bin", "is missing. It names the program that runs a node"),
-      unless(std::ranges::all_of(section.args, is_text), "maelstrom.args", "must be a list of single values"),
+      unless(std::ranges::all_of(section.args, is_text), "maelstrom.args",
+             "has a zero byte, which no argument can hold"),
       may_be_own_workload(plan.workload.name) || plan.workload.name == kNoWorkload
           ? Problem()
           : check_name_known("maelstrom.workload", plan.workload.name, maelstrom_workload_names()),

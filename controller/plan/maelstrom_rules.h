@@ -2,8 +2,8 @@
 // Reads, prints and checks the section `maelstrom` of a plan, and derives what follows from it: the names of
 // the nodes and their topology.
 
+#include "common/yaml/fields.h"
 #include "controller/plan/plan_rules.h"
-#include "workloads/options.h"
 
 #include <optional>
 #include <string>
@@ -18,8 +18,9 @@ inline constexpr const char* kNoWorkload = "none";
 /// Whether a program.yaml may give this name to a workload.
 [[nodiscard]] bool may_be_own_workload(std::string_view name);
 
-/// Sets `plan.maelstrom`, `plan.workload.name` and `plan.load.per`.
-void read_maelstrom_section(OptionReader& reader, Plan& plan);
+/// Gives the plan the section with its defaults, and returns the keys that change it. They also set
+/// `plan.workload.name` and `plan.load.per`.
+[[nodiscard]] std::vector<yaml::Field> maelstrom_fields(Plan& plan);
 
 // All others require: `plan.maelstrom` is set.
 

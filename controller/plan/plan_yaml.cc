@@ -11,7 +11,6 @@
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/plan/yaml_tree.h"
 #include "nemesis/faults/catalog.h"
 #include "node/protocols/catalog.h"
 #include "workloads/catalog.h"
@@ -51,39 +50,23 @@ Field figure_field(const Figure& figure, Figures& into) {
           }};
 }
 
-[[noreturn]] void fail_at(const YamlNode& root, std::string_view path, std::string_view message) {
-  fail({.file = root.file, .line = find_in_yaml(root, path).line}, message);
-}
-
-[[noreturn]] void refuse_option(const YamlNode& node, const OptionProblem& problem) {
-  fail_at({.kind = YamlNode::Kind::kMap, .items = {node}, .file = node.file}, problem.path,
-          problem.whole ? problem.message : problem.path + " " + problem.message);
-}
-
 void read_maelstrom(const YamlNode& node, const std::string& path, Plan& plan) {
-  const Value value = yaml_value(node);
-  OptionReader options(value, path);
-  read_maelstrom_section(options, plan);
-  if (const auto problem = options.finish()) refuse_option(node, *problem);
+  read_map(node, path, maelstrom_fields(plan));
 }
 
 /// The workload reads what is said of it.
 void read_workload(const YamlNode& node, const std::string& path, WorkloadPlan& workload) {
   if (node.is_null()) return;
-  const Value value = node.is_scalar() ? Value(Value::Map{{"name", node.text}}) : yaml_value(node);
-  OptionReader options(value, path);
-  options.text("name", workload.name);
-  std::optional<OptionProblem> problem;
+  const YamlNode* name = node.is_scalar() ? &node : node.find("name");
+  if (name != nullptr) workload.name = read_text(*name, path + ".name");
   if (const WorkloadKind* kind = find_workload(workload.name)) {
-    kind->read(options, workload);
-    problem = options.finish();
-  } else if (options.finish()) {  // A bare name may be that of the system's own workload.
+    kind->read(node.is_scalar() ? YamlNode() : node, path, workload);
+  } else if (name != nullptr &&
+             node.items.size() > 1) {  // A bare name may be that of the system's own workload.
     const std::vector<std::string_view> names = workload_names();
-    problem = OptionProblem{path + ".name",
-                            fmt::format("is '{}'; allowed: {}{}", terminal_text(workload.name),
-                                        fmt::join(names, ", "), did_you_mean(workload.name, names))};
+    fail(*name, fmt::format("{}.name is '{}'; allowed: {}{}", path, terminal_text(workload.name),
+                            fmt::join(names, ", "), did_you_mean(workload.name, names)));
   }
-  if (problem) refuse_option(node, *problem);
 }
 
 void read_load(const YamlNode& node, const std::string& path, LoadPlan& load) {
@@ -340,13 +323,8 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
              }},
             boolean_field("drain", plan.expect_drain),
             value_field("restarts", plan.expect_restarts, read_some_names, "liveness or memory"),
-            {"lossless",
-             [&](const YamlNode& member, const std::string& at) {
-               boolean_field("", plan.expect_lossless.emplace()).second(member, at);
-             }},
-            {"every_node", [&](const YamlNode& member, const std::string& at) {
-               boolean_field("", plan.expect_every_node.emplace()).second(member, at);
-             }}});
+            value_field("lossless", plan.expect_lossless, read_boolean),
+            value_field("every_node", plan.expect_every_node, read_boolean)});
 }
 
 void read_races(const YamlNode& node, const std::string& path, RacesPlan& races) {

@@ -1,5 +1,6 @@
 #include "workloads/list_append.h"
 
+#include "common/yaml/document.h"
 #include "workloads/catalog.h"
 
 #include <gmock/gmock.h>
@@ -66,11 +67,8 @@ TEST(ListAppendWorkload, FindsAReadThatMissesAnAppend) {
 
 TEST(ListAppendWorkload, ReadsItsOptionsBackAsItPrintedThem) {
   const WorkloadKind& kind = *find_workload("list-append");
-  const Value given = Value::Map{{"keys", "3"}, {"steps_max", "9"}};
-  OptionReader reader(given, "workload");
   WorkloadOptions options;
-  kind.read(reader, options);
-  EXPECT_FALSE(reader.finish().has_value());
+  kind.read(load_yaml("{keys: 3, steps_max: 9}", "plan.yaml").value(), "workload", options);
   EXPECT_EQ(kind.print(options), "  keys: 3\n  appends_per_key: 64\n  steps_max: 9\n");
   EXPECT_FALSE(kind.check(options, {}).has_value());
 }

@@ -1,6 +1,6 @@
 ordeal_library(experiments
-  HEADERS claim_keys.h tree_keys.h decision.h experiment.h finding.h answer_samples.h measure.h result_json.h rival.h schedule.h series.h setup.h tree.h words.h
-  SOURCES claim_keys.cc tree_keys.cc decision.cc experiment_file.cc finding.cc answer_samples.cc measure.cc result_json.cc rival.cc schedule.cc series.cc setup.cc tree.cc words.cc
+  HEADERS claim_keys.h decision.h experiment.h finding.h answer_samples.h measure.h result_json.h rival.h schedule.h series.h setup.h tree.h words.h
+  SOURCES claim_keys.cc decision.cc experiment_file.cc finding.cc answer_samples.cc measure.cc result_json.cc rival.cc schedule.cc series.cc setup.cc tree.cc words.cc
   DEPS ordeal::plan ordeal::statistics ordeal::store ordeal::yaml
   PRIVATE_DEPS ordeal::formats ordeal::verdict)
 

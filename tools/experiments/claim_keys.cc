@@ -1,51 +1,49 @@
 #include "tools/experiments/claim_keys.h"
 
-#include "common/quantity.h"
 #include "common/yaml/fields.h"
-#include "tools/experiments/tree_keys.h"
+
+#include <array>
 
 namespace ordeal::experiments {
 namespace {
 
-ClaimSource read_source(const Tree& tree, std::optional<Stance> stance) {
-  allow_keys(tree, "source", {"statement", "heading"});
+constexpr std::array<std::string_view, 3> kExpectChoices = {"supported", "refuted", "depends"};
+constexpr std::array<std::string_view, 3> kFormChoices = {"always", "can", "when"};
+constexpr std::array<std::string_view, 3> kStanceChoices = {"asserts", "warns-against", "not-in-episode"};
+
+ClaimSource read_source(const Tree& tree, const std::string& path) {
+  yaml::check_keys(tree, path, {"statement", "heading"});
   if (tree.items.size() != 1) yaml::fail(tree, "write {statement: PLACE} or {heading: PLACE}");
-  const bool is_heading = tree.find("heading") != nullptr;
-  if (is_heading && stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode)
-    yaml::fail(tree, "a heading cannot be confirmed or corrected. Write 'stance: not-in-episode'");
-  return {text_of(tree.items.front()), is_heading};
+  return {yaml::read_trimmed(tree.items.front(), path), tree.find("heading") != nullptr};
 }
 
 }  // namespace
 
-Claim read_claim(const Tree& tree) {
-  allow_keys(tree, "claim",
-             {"episodes", "related", "topic", "says", "question", "depends_on", "illustration", "form",
-              "stance", "context", "theory", "expect", "finding", "piloted", "changed", "source"});
-  Claim claim{names_of(required(tree, "episodes", "claim")), optional_text(tree, "context"),
-              text_of(required(tree, "theory", "claim")), std::nullopt};
-  if (const Tree* expect = tree.find("expect"))
-    claim.expect = static_cast<Answer>(choice_of(*expect, {"supported", "refuted", "depends"}));
-  if (const Tree* form = tree.find("form"))
-    claim.form = static_cast<Form>(choice_of(*form, {"always", "can", "when"}));
-  if (const Tree* stance = tree.find("stance"))
-    claim.stance = static_cast<Stance>(choice_of(*stance, {"asserts", "warns-against", "not-in-episode"}));
-  if (const Tree* related = tree.find("related")) claim.related = names_of(*related);
-  if (const Tree* piloted = tree.find("piloted"))
-    claim.piloted = yaml::value_or_fail(parse_boolean(text_of(*piloted)), *piloted, "piloted");
-  if (const Tree* source = tree.find("source")) claim.source = read_source(*source, claim.stance);
-  if (const Tree* flag = tree.find("illustration"))
-    claim.is_illustration = yaml::value_or_fail(parse_boolean(text_of(*flag)), *flag, "illustration");
-  claim.question = optional_text(tree, "question");
-  claim.depends_on = optional_text(tree, "depends_on");
-  claim.topic = optional_text(tree, "topic");
-  claim.finding = optional_text(tree, "finding");
-  claim.changed = optional_text(tree, "changed");
+Claim read_claim(const Tree& tree, std::string& statement) {
+  using namespace yaml;
+  Claim claim;
+  read_map(
+      tree, "claim",
+      {value_field("episodes", claim.episodes, read_comma_list),
+       value_field("related", claim.related, read_comma_list),
+       value_field("topic", claim.topic, read_trimmed), value_field("says", statement, read_trimmed),
+       value_field("question", claim.question, read_trimmed),
+       value_field("depends_on", claim.depends_on, read_trimmed),
+       boolean_field("illustration", claim.is_illustration), enum_field("form", claim.form, kFormChoices),
+       enum_field("stance", claim.stance, kStanceChoices),
+       value_field("context", claim.context, read_trimmed), value_field("theory", claim.theory, read_trimmed),
+       enum_field("expect", claim.expect, kExpectChoices),
+       value_field("finding", claim.finding, read_trimmed), boolean_field("piloted", claim.piloted),
+       value_field("changed", claim.changed, read_trimmed),
+       value_field("source", claim.source, read_source)});
+  for (const char* key : {"episodes", "theory", "says"}) required_member(tree, key, "claim");
+  if (tree.at("source").find("heading") != nullptr &&
+      claim.stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode)
+    fail(tree.at("source"), "a heading cannot be confirmed or corrected. Write 'stance: not-in-episode'");
   if (!claim.finding.empty() && !claim.expect)
-    yaml::fail(*tree.find("finding"), "a finding is written for one verdict. Name that verdict in 'expect'");
+    fail(tree.at("finding"), "a finding is written for one verdict. Name that verdict in 'expect'");
   if (claim.expect == Answer::kDepends && claim.form.value_or(Form::kWhen) != Form::kWhen)
-    yaml::fail(*tree.find("expect"),
-               "a claim of the form 'always' or 'can' never gets the verdict 'depends'");
+    fail(tree.at("expect"), "a claim of the form 'always' or 'can' never gets the verdict 'depends'");
   return claim;
 }
 

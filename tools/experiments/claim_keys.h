@@ -5,7 +5,7 @@
 
 namespace ordeal::experiments {
 
-/// Throws as the functions of tree_keys.h do.
-[[nodiscard]] Claim read_claim(const Tree& tree);
+/// Sets `statement` to what the claim says. Throws as the readers of common/yaml/fields.h do.
+[[nodiscard]] Claim read_claim(const Tree& tree, std::string& statement);
 
 }  // namespace ordeal::experiments

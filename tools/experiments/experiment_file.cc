@@ -12,7 +12,6 @@
 #include "tools/experiments/finding.h"
 #include "tools/experiments/rival.h"
 #include "tools/experiments/schedule.h"
-#include "tools/experiments/tree_keys.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -24,13 +23,24 @@
 namespace ordeal::experiments {
 namespace {
 
-using yaml::fail, yaml::items_of, yaml::members_of, yaml::FieldError, yaml::value_or_fail;
+using namespace yaml;
+using Words = std::vector<std::string_view>;
 using Kind = Tree::Kind;
 
 constexpr std::size_t kRulesMax = 32;
 constexpr std::size_t kNameLengthMax = 64;
 
 // --- Single values ----------------------------------------------------------------------------------------
+
+std::string text_of(const Tree& tree) {
+  return read_trimmed(tree, tree.key);
+}
+
+/// Empty if the key is absent.
+std::string optional_text(const Tree& tree, std::string_view key) {
+  const Tree* member = tree.find(key);
+  return member == nullptr ? std::string() : text_of(*member);
+}
 
 Duration duration_of(const Tree& tree) {
   return value_or_fail(parse_duration(text_of(tree)), tree, tree.key);
@@ -92,28 +102,29 @@ Measure read_measure(const Tree& tree, bool control) {
   Words names;
   for (const MeasureKind& kind : measure_kinds()) names.push_back(kind.name);
   members_of(tree, what);
-  const Tree& name = required(tree, "measure", what);
+  const Tree& name = required_member(tree, "measure", what);
   const bool is_percentile = is_percentile_name(name.text) && std::ranges::count(names, name.text) == 0;
   Measure measure = is_percentile ? value_or_fail(percentile_measure(name.text), name, "measure")
-                                  : Measure{&measure_kinds()[choice_of(name, names)]};
+                                  : Measure{&measure_kinds()[read_choice(name, "measure", names)]};
   Words keys = filters_of(*measure.kind);
   keys.insert(keys.begin(), {"measure", "least", "most", "label", "with", "against", "id", "in"});
   if (!control) keys.emplace_back("where");
-  allow_keys(tree, fmt::format("{} of '{}'", what, name.text), keys);
+  check_keys(tree, fmt::format("{} of '{}'", what, name.text), keys);
 
   if (const Tree* from = tree.find("from")) measure.from = duration_of(*from);
   if (const Tree* to = tree.find("to")) measure.to = duration_of(*to);
   if (measure.to && *measure.to <= measure.from) fail(tree, "'to' must be later than 'from'");
-  if (const Tree* f = tree.find("f")) measure.f = names_of(*f);
+  if (const Tree* f = tree.find("f")) measure.f = read_comma_list(*f, "f");
   if (const Tree* nodes = tree.find("node")) {
-    const std::string text =
-        nodes->kind == Kind::kList ? fmt::format("{}", fmt::join(names_of(*nodes), ",")) : text_of(*nodes);
+    const std::string text = nodes->kind == Kind::kList
+                                 ? fmt::format("{}", fmt::join(read_comma_list(*nodes, "node"), ","))
+                                 : text_of(*nodes);
     measure.nodes = value_or_fail(parse_node_list(text), *nodes, "node");
   }
   measure.checker = optional_text(tree, "checker");
-  if (measure.kind->name == "count") measure.counter = text_of(required(tree, "counter", what));
+  if (measure.kind->name == "count") measure.counter = text_of(required_member(tree, "counter", what));
   if (measure.kind->source != Source::kSamples) return measure;
-  measure.counter = text_of(required(tree, "name", what));
+  measure.counter = text_of(required_member(tree, "name", what));
   return value_or_fail(with_statistic(measure, optional_text(tree, "of")), tree, "of");
 }
 
@@ -150,7 +161,7 @@ Rule read_rule(const Tree& tree, bool control, std::optional<Form> form) {
   if (!control && form == Form::kCan) rule.scope = Scope::kSome;
   const Tree* in = tree.find("in");
   rule.is_brief = control && in == nullptr;
-  if (in != nullptr) rule.scope = static_cast<Scope>(choice_of(*in, {"median", "all", "some"}));
+  if (in != nullptr) rule.scope = static_cast<Scope>(read_choice(*in, "in", {"median", "all", "some"}));
   if (!control && form == Form::kAlways && rule.scope == Scope::kSome)
     fail(tree, "one run cannot support a claim of the form 'always'. Remove 'in', or use the form 'can'");
   return rule;
@@ -223,11 +234,12 @@ bool applies_to(const Tree& check, const Levels& cell) {
 // --- The whole file ---------------------------------------------------------------------------------------
 
 void read_heading(const Tree& root, Experiment& experiment) {
-  allow_keys(root, "an experiment",
+  check_keys(root, "an experiment",
              {"version", "name", "question", "claim", "setup", "plan", "factors", "checks", "controls",
               "runs", "environments", "rival"});
-  choice_of(required(root, "version", "the experiment"), {"1"});
-  const Tree& name = required(root, "name", "the experiment");
+  const Tree& version = required_member(root, "version", "the experiment");
+  if (text_of(version) != "1") fail(version, "version must be 1, the only version that Ordeal supports");
+  const Tree& name = required_member(root, "name", "the experiment");
   experiment.name = text_of(name);
   constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
   if (name.text.find_first_not_of(kLetters) != std::string::npos || name.text.size() > kNameLengthMax)
@@ -240,8 +252,7 @@ void read_heading(const Tree& root, Experiment& experiment) {
     fail(root, "give either 'question' or 'claim'");
   experiment.statement = optional_text(root, "question");
   if (claim == nullptr) return;
-  experiment.claim = read_claim(*claim);
-  experiment.statement = text_of(required(*claim, "says", "claim"));
+  experiment.claim = read_claim(*claim, experiment.statement);
   experiment.claim->has_rival = root.find("rival") != nullptr;
 }
 
@@ -250,7 +261,7 @@ void read_rounds(const Tree& root, Experiment& experiment) {
   if (runs.is_scalar()) {
     experiment.simulated_rounds = experiment.real_rounds = rounds_of(runs);
   } else {
-    allow_keys(runs, "runs", {"sim", "real"});
+    check_keys(runs, "runs", {"sim", "real"});
   }
   if (const Tree* simulated = runs.find("sim")) experiment.simulated_rounds = rounds_of(*simulated);
   if (const Tree* real = runs.find("real")) experiment.real_rounds = rounds_of(*real);
@@ -258,7 +269,7 @@ void read_rounds(const Tree& root, Experiment& experiment) {
   if (environments == nullptr) return;
   std::vector<bool> named(2);
   for (const Tree& item : items_of(*environments, "environments"))
-    named[choice_of(item, {"sim", "real"})] = true;
+    named[read_choice(item, "environments", {"sim", "real"})] = true;
   if (environments->items.empty()) fail(*environments, "environments is empty. Name sim, real or both");
   if (!named[0]) experiment.simulated_rounds = 0;
   if (!named[1]) experiment.real_rounds = 0;
@@ -277,7 +288,7 @@ class Expander {
       for (const Level& level : levels) cell.levels.push_back(level.words);
     }
     if (surroundings_.rival) check_changes_run();
-    const Tree& checks = required(root_, "checks", "the experiment");
+    const Tree& checks = required_member(root_, "checks", "the experiment");
     for (const Tree& check : items_of(checks, "checks")) add_rule(check, false);
     for (std::size_t cell = 0; cell < cells_.size(); ++cell) {
       const auto in_cell = [&](const Trial& trial) { return trial.cell == cell; };
@@ -299,7 +310,7 @@ class Expander {
 
  private:
   void read_base() {
-    const Tree& plan = required(root_, "plan", "the experiment");
+    const Tree& plan = required_member(root_, "plan", "the experiment");
     base_ = plan;
     if (plan.kind != Kind::kMap) {
       Result<Tree> named = surroundings_.read_plan(text_of(plan), plan.file.name());
@@ -501,7 +512,7 @@ Result<Experiment> parse_experiment(std::string_view text, const std::string& fi
                                     const Surroundings& surroundings) {
   return yaml::read_document(read_tree(text, file), [&](const Tree& written) {
     const Tree& rival = written.at("rival");
-    allow_keys(rival, "rival",
+    check_keys(rival, "rival",
                {"with", "factors", "checks", "controls", "runs", "environments", "expect", "finding"});
     const Tree root = surroundings.rival ? rival_of(written) : written;
     Surroundings changed = surroundings;

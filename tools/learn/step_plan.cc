@@ -1,4 +1,4 @@
-#include "controller/plan/yaml_tree.h"
+#include "common/yaml/document.h"
 #include "os/files.h"
 #include "tools/learn/sample.h"
 #include "tools/learn/shrunk_plan.h"
@@ -123,19 +123,20 @@ Result<StepResult> read_edited_plan(const StudentPlan& source, const StepContext
   const std::filesystem::path original = context.work.lesson->folder / "start" / source.file;
   const Result<std::string> start = os::read_file(original);
   if (!start.ok()) return cannot_run(start.error().message);
-  const Result<YamlTree> given = read_yaml(expand(*start, context.variables), original.string());
+  const Result<YamlNode> given = load_yaml_map(expand(*start, context.variables), original.string());
   if (!given.ok()) return cannot_run(given.error().message);
-  const Result<YamlTree> edited = read_yaml(*text, source.file);
+  const Result<YamlNode> edited = load_yaml_map(*text, source.file);
   if (!edited.ok()) return edited.error();
   std::vector<std::string> free = source.may_change;
   free.insert(free.end(), {"name", "seed"});  // The step chooses the seeds.
-  const std::optional<std::string> change = find_change(given->value, edited->value, "", free);
+  const std::optional<std::string> change = find_change(yaml_value(*given), yaml_value(*edited), "", free);
   if (!change) return passed();
   return failed(
       "changed",
       fmt::format(
           "{}:{}: `{}` belongs to the lesson. Undo that change. You may change: {}.\nThe original is {}",
-          source.file, edited->line(*change), *change, fmt::join(source.may_change, ", "), original.string()),
+          source.file, find_in_yaml(*edited, *change).line, *change, fmt::join(source.may_change, ", "),
+          original.string()),
       *change);
 }
 

@@ -3,10 +3,10 @@
 #include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/user_text.h"
+#include "common/yaml/document.h"
 #include "controller/campaign/check_report.h"
 #include "controller/campaign/plan_file.h"
 #include "controller/campaign/request_log.h"
-#include "controller/plan/yaml_tree.h"
 #include "controller/store/run_json.h"
 #include "controller/store/store.h"
 #include "controller/systems/external/own_parts.h"
@@ -158,7 +158,7 @@ class Exporter {
   /// The options that only the commands use are as private as the commands.
   void withhold_options(Redactor& redactor) {
     Words values = env::words_without_node(*system_, run_.plan.system);
-    for (const std::string& name : options_of_commands(read_yaml(system_->text, "").value().value)) {
+    for (const std::string& name : options_of_commands(yaml_value(load_yaml(system_->text, "").value()))) {
       redactor.learn_token(values[name]);
       run_.plan.system.options.erase(name);
       contents_.missing.push_back(fmt::format("The option {}, which only the commands use", name));
@@ -177,7 +177,7 @@ class Exporter {
     if (!text.ok()) return invalid_argument(text.error().message);
     const bool is_description = files_.is_description(file);
     if (is_description && !includes(Private::kCommands))
-      text = print_without_commands(read_yaml(system_->text, "").value().value);
+      text = print_without_commands(yaml_value(load_yaml(system_->text, "").value()));
     std::string clean = redactor.clean_file(*text);
     // A mask would corrupt the file of a database.
     if (file.kind == Private::kData && clean != *text) {

@@ -1,8 +1,8 @@
 #include "tools/reproduce/private_files.h"
 
+#include "common/yaml/document.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/plan/system_kind.h"
-#include "controller/plan/yaml_tree.h"
 #include "controller/store/store.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/system_folder.h"
@@ -193,7 +193,7 @@ void PrivateFiles::classify(const SystemPlan& plan) {
   for (const auto& [to, file] : files_) {
     if (!file.kind && !is_description(file)) open[to.lexically_relative(env::kSystemCopy)] = file.from;
   }
-  const Value tree = read_yaml(system_->text, "").value().value;
+  const Value tree = yaml_value(load_yaml(system_->text, "").value());
   Value::List settings;
   for (const char* key : {"node", "roles", "client", "workloads", "faults", "lists"})
     settings.push_back(tree.member(key));

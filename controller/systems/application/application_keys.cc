@@ -4,7 +4,6 @@
 
 #include "common/remote.h"
 #include "common/user_text.h"
-#include "controller/plan/yaml_tree.h"
 
 #include <fmt/format.h>
 
@@ -13,6 +12,10 @@
 #include <set>
 
 namespace ordeal {
+namespace system_yaml {
+
+using namespace yaml;
+
 namespace {
 
 // The time is only a bound: the load ends when each component and connection has met each of its faults.
@@ -47,128 +50,143 @@ plan:
   expect: {recovery: "{{recovery}}", every_node: true}
 )yaml";
 
+constexpr const char* kNeedsSource = " applies only with compose, chart or manifests";
+
+void read_source(const YamlNode& node, const std::string& path, SystemDescription& system) {
+  using Kind = ApplicationSource::Kind;
+  if (node.is_null()) return;
+  if (system.source)
+    fail(node,
+         path + " is a second description of the application. Keep one of compose, chart and manifests");
+  ApplicationSource& source = system.source.emplace();
+  source.kind = path == "compose" ? Kind::kCompose : path == "chart" ? Kind::kChart : Kind::kManifests;
+  const bool is_chart = source.kind == Kind::kChart;
+  if (!node.is_map() || source.kind == Kind::kManifests) {
+    source.paths = read_texts(node, path);
+  } else {
+    read_map(node, path,
+             {texts_field("path", source.paths),
+              is_chart ? texts_field("values", source.values) : texts_field("profiles", source.profiles),
+              map_field("set", source.settings, read_text)});
+  }
+  if (source.paths.empty() || (is_chart && source.paths.size() > 1))
+    fail(node, path + (is_chart ? " needs the path of one chart" : " needs a path"));
+}
+
+Field source_field(std::string_view name, std::vector<std::string> ApplicationSource::*member,
+                   SystemDescription& system) {
+  return {name, [member, &system](const YamlNode& node, const std::string& path) {
+            std::vector<std::string> words = read_words(node, path);
+            if (!system.source && !words.empty()) fail(node, path + kNeedsSource);
+            if (system.source) (*system.source).*member = std::move(words);
+          }};
+}
+
+void read_other_entries(const YamlNode& node, const std::string& path, SystemDescription& system) {
+  std::vector<std::string> entries = read_words(node, path);
+  if (system.source) system.source->other_entries = std::move(entries);
+}
+
+/// A list of components, or a map of them to host names.
+void read_stand_ins(const YamlNode& node, const std::string& path, SystemDescription& system) {
+  std::map<std::string, std::vector<std::string>> stand_ins;
+  if (node.is_map()) {
+    map_field("", stand_ins, read_words).second(node, path);
+  } else {
+    for (const std::string& name : read_words(node, path)) stand_ins[name];
+  }
+  if (!system.source && !stand_ins.empty()) fail(node, path + kNeedsSource);
+  if (system.source) system.source->stand_ins = std::move(stand_ins);
+}
+
+void check_stand_ins(const YamlNode& root, const SystemDescription& system) {
+  std::set<std::string> replaced;
+  for (const auto& [name, hosts] : system.source->stand_ins) {
+    const std::string path = "stand_ins." + name;
+    if (std::ranges::count(system.entry, name) > 0)
+      fail_at(root, path, path + " is an entry too. A stand-in takes no load");
+    for (const std::string& host : hosts) {
+      const Result<Remote> remote = parse_remote(host);
+      if (!remote.ok() || remote->kind != Remote::Kind::kHost || remote->port != 0)
+        fail_at(root, path,
+                fmt::format("{} has '{}'. Write a host name without a port, such as api.example.com", path,
+                            terminal_text(host)));
+      if (!replaced.insert(host).second)
+        fail_at(root, path,
+                fmt::format("{} has {}, which has a stand-in already", path, terminal_text(host)));
+    }
+  }
+}
+
 }  // namespace
 
-void fill_in_defaults(Value& tree, const Value& defaults) {
-  if (tree.as_map() == nullptr || defaults.as_map() == nullptr) return;
-  for (const auto& [key, usual] : *defaults.as_map()) {
-    const auto [member, is_new] = tree.as_map()->try_emplace(key, usual);
-    if (!is_new && key != "faults") fill_in_defaults(member->second, usual);
-  }
-}
-
-void add_application_defaults(Value& tree) {
-  if (tree.find("entry") == nullptr) return;
-  if (tree.find("client") == nullptr && tree.find("workloads") == nullptr && !has_load_commands(tree))
-    fill_in_defaults(tree, read_yaml(kHttpDefaults, "").value().value);
-  Value defaults = read_yaml(kApplicationDefaults, "").value().value;
-  const Value* own = tree.find("faults");
+void add_application_defaults(YamlNode& root) {
+  if (root.find("entry") == nullptr) return;
+  if (root.find("client") == nullptr && root.find("workloads") == nullptr && !has_load(root.at("commands")))
+    fill_in_defaults(root, load_yaml(kHttpDefaults, "").value());
+  YamlNode defaults = load_yaml(kApplicationDefaults, "").value();
+  YamlNode* kinds = &defaults;
+  for (const char* key : {"plan", "faults", "random", "kinds"})
+    kinds = &*std::ranges::find(kinds->items, key, &YamlNode::key);
+  const bool on_kubernetes = root.find("chart") != nullptr || root.find("manifests") != nullptr;
   for (const char* change : kDefaultChanges) {
-    if ((tree.find("chart") == nullptr && tree.find("manifests") == nullptr) ||
-        (own != nullptr && own->find(change) != nullptr))
-      continue;
-    Value* kinds = &defaults;
-    for (const char* key : {"plan", "faults", "random", "kinds"}) kinds = &kinds->as_map()->at(key);
-    kinds->as_list()->emplace_back(change);
+    if (on_kubernetes && root.at("faults").find(change) == nullptr)
+      kinds->items.push_back({.kind = YamlNode::Kind::kScalar, .text = change});
   }
-  fill_in_defaults(tree, defaults);
+  fill_in_defaults(root, defaults);
 }
 
-bool are_application_defaults(const std::vector<std::string>& kinds) {
-  const Value defaults = read_yaml(kApplicationDefaults, "").value().value;
-  const Value* usual = defaults.find("plan")->find("faults")->find("random")->find("kinds");
-  auto end = kinds.end();
-  while (end != kinds.begin() && std::ranges::count(kDefaultChanges, *(end - 1)) > 0) --end;
-  return *usual == Value(Value::List(kinds.begin(), end));
+std::vector<Field> application_fields(SystemDescription& system) {
+  return {part_field("compose", system, read_source),
+          part_field("chart", system, read_source),
+          part_field("manifests", system, read_source),
+          texts_field("entry", system.entry),
+          integer_field("lossless_replicas", system.lossless_replicas),
+          source_field("jobs", &ApplicationSource::jobs, system),
+          source_field("leave_out", &ApplicationSource::left_out, system),
+          source_field("allow", &ApplicationSource::allowed, system),
+          part_field("other_entries", system, read_other_entries),
+          part_field("stand_ins", system, read_stand_ins)};
 }
 
-void SystemReader::read_source(ApplicationSource::Kind kind, const char* key, SystemDescription& system) {
-  using Kind = ApplicationSource::Kind;
-  const Value value = value_of(root_, key);
-  if (value.is_nil()) return;
-  if (system.source)
-    return fail(key, "is a second description of the application. Keep one of compose, chart and manifests");
-  ApplicationSource& source = system.source.emplace();
-  source.kind = kind;
-  const std::string path = std::string(key) + ".";
-  if (value.as_map() == nullptr || kind == Kind::kManifests) {
-    take_texts(value, key, source.paths);
-  } else {
-    OptionReader reader(value, key);
-    texts(reader, "path", path + "path", source.paths);
-    if (kind == Kind::kChart) texts(reader, "values", path + "values", source.values);
-    if (kind == Kind::kCompose) texts(reader, "profiles", path + "profiles", source.profiles);
-    pairs(reader, "set", path + "set", source.settings);
-    adopt(reader.finish());
-  }
-  if (source.paths.empty() || (kind == Kind::kChart && source.paths.size() > 1))
-    fail(key, kind == Kind::kChart ? "needs the path of one chart" : "needs a path");
-}
-
-void SystemReader::read_application(SystemDescription& system) {
-  read_source(ApplicationSource::Kind::kCompose, "compose", system);
-  read_source(ApplicationSource::Kind::kChart, "chart", system);
-  read_source(ApplicationSource::Kind::kManifests, "manifests", system);
-  texts(root_, "entry", "entry", system.entry);
-  root_.integer("lossless_replicas", system.lossless_replicas);
-  if (system.lossless_replicas == 0) fail("lossless_replicas", "must be at least 1");
-  ApplicationSource unused;
-  ApplicationSource& source = system.source ? *system.source : unused;
-  for (const auto& [key, into] :
-       {std::pair("jobs", &source.jobs), {"leave_out", &source.left_out}, {"allow", &source.allowed}}) {
-    texts(root_, key, key, *into);
-    if (!system.source && !into->empty()) fail(key, "applies only with compose, chart or manifests");
-  }
-  if (root_.has("other_entries"))
-    texts(root_, "other_entries", "other_entries", source.other_entries.emplace());
-  const Value stand_ins = value_of(root_, "stand_ins");
-  if (stand_ins.as_map() == nullptr) {
-    std::vector<std::string> names;
-    take_texts(stand_ins, "stand_ins", names);
-    for (const std::string& name : names) source.stand_ins[name];
-  } else {
-    for (const auto& [name, hosts] : *stand_ins.as_map())
-      take_texts(hosts, "stand_ins." + name, source.stand_ins[name]);
-  }
-  if (!system.source && !source.stand_ins.empty())
-    fail("stand_ins", "applies only with compose, chart or manifests");
-  if (system.source && system.entry.empty())
-    fail("entry", "is missing. List the components that take requests, as in `entry: [web]`");
-}
-
-void SystemReader::check_application(const SystemDescription& system) {
+void check_application(const YamlNode& root, const SystemDescription& system) {
+  if (system.lossless_replicas == 0)
+    fail_at(root, "lossless_replicas", "lossless_replicas must be at least 1");
   if (!system.source) return;
-  for (const char* key : {"node", "roles", "nodes", "lists"}) {
-    if (root_.has(key))
-      fail(key, "does not apply to an application, whose own files describe its nodes. Remove it");
+  if (system.entry.empty())
+    fail_at(root, "entry", "entry is missing. List the components that take requests, as in `entry: [web]`");
+  for (const std::string key : {"node", "roles", "nodes", "lists"}) {
+    if (root.find(key) != nullptr)
+      fail_at(root, key,
+              key + " does not apply to an application, whose own files describe its nodes. Remove it");
   }
   for (const std::string& text : system.source->allowed) {
     const Result<Remote> remote = parse_remote(text);
     if (!remote.ok() || remote->kind == Remote::Kind::kService || remote->kind == Remote::Kind::kClients)
-      fail("allow", fmt::format("has '{}'. Write a host or an address outside the copy, such as "
-                                "api.example.com:443 or 10.0.0.0/24",
-                                terminal_text(text)));
+      fail_at(root, "allow",
+              fmt::format("allow has '{}'. Write a host or an address outside the copy, such as "
+                          "api.example.com:443 or 10.0.0.0/24",
+                          terminal_text(text)));
   }
-  std::set<std::string> replaced;
-  for (const auto& [name, hosts] : system.source->stand_ins) {
-    const std::string path = "stand_ins." + name;
-    if (std::ranges::count(system.entry, name) > 0) fail(path, "is an entry too. A stand-in takes no load");
-    for (const std::string& host : hosts) {
-      const Result<Remote> remote = parse_remote(host);
-      if (!remote.ok() || remote->kind != Remote::Kind::kHost || remote->port != 0)
-        fail(path, fmt::format("has '{}'. Write a host name without a port, such as api.example.com",
-                               terminal_text(host)));
-      if (!replaced.insert(host).second)
-        fail(path, fmt::format("has {}, which has a stand-in already", terminal_text(host)));
-    }
-  }
+  check_stand_ins(root, system);
   const auto changes_node = [](const FaultStep& step) {
     return step.action == FaultStep::Action::kWipe || !step.options.empty() || !step.processes.empty();
   };
   for (const auto& [name, fault] : system.faults) {
     if (std::ranges::any_of(fault.inject, changes_node) || std::ranges::any_of(fault.heal, changes_node))
-      fail("faults." + name, "wipes a node or changes its command, which an application does not allow");
+      fail(root.at("faults").at(name),
+           "faults." + name + " wipes a node or changes its command, which an application does not allow");
   }
+}
+
+}  // namespace system_yaml
+
+bool are_application_defaults(const std::vector<std::string>& kinds) {
+  const YamlNode defaults = load_yaml(system_yaml::kApplicationDefaults, "").value();
+  auto end = kinds.end();
+  while (end != kinds.begin() && std::ranges::count(system_yaml::kDefaultChanges, *(end - 1)) > 0) --end;
+  return yaml_value(defaults.at("plan").at("faults").at("random").at("kinds")) ==
+         Value(Value::List(kinds.begin(), end));
 }
 
 }  // namespace ordeal

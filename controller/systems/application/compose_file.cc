@@ -4,7 +4,6 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "common/yaml/document.h"
-#include "controller/plan/yaml_tree.h"
 #include "controller/systems/application/compose_keys.h"
 #include "controller/systems/application/json_changes.h"
 #include "controller/systems/application/outlines.h"

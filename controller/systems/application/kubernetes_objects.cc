@@ -1,7 +1,7 @@
 #include "controller/systems/application/kubernetes_objects.h"
 
 #include "common/user_text.h"
-#include "controller/plan/yaml_tree.h"
+#include "common/yaml/document.h"
 #include "controller/systems/application/read_application.h"
 #include "os/files.h"
 #include "os/json.h"

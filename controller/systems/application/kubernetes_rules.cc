@@ -3,8 +3,8 @@
 #include "controller/systems/application/kubernetes_objects.h"
 
 #include "common/user_text.h"
+#include "common/yaml/document.h"
 #include "controller/env/k8s/api/pod_spec.h"
-#include "controller/plan/yaml_tree.h"
 #include "controller/systems/application/kubernetes_changes.h"
 #include "controller/systems/application/outlines.h"
 #include "controller/systems/application/read_application.h"

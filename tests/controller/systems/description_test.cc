@@ -180,9 +180,32 @@ TEST(SystemDescription, AModelMustFitItsWorkload) {
   EXPECT_EQ(*model("set", "set-full"), "set-full");
   EXPECT_EQ(*model("register", "register"), "");
   EXPECT_EQ(*model("register", "sequential"), "sequential");
-  EXPECT_THAT(model("set", "causal").error().message, HasSubstr("allowed: linearizable, set-full"));
-  EXPECT_FALSE(model("list-append", "pram").ok());
+  EXPECT_THAT(model_for(read(kSmall), "register", "set-full").error().message, HasSubstr("cannot check"));
   EXPECT_THAT(error_of(replaced(kSmall, "[register]", "{queue: set-full}")), HasSubstr("fifo-queue"));
+}
+
+TEST(SystemDescription, AModelThatDoesNotFitIsRefusedBeforeItsWorkloadRuns) {
+  for (const char* misfit : {"set: causal", "list-append: pram", "set: {check: [a], model: causal}"}) {
+    EXPECT_THAT(error_of(replaced(kSmall, " [register]", std::string("\n  register:\n  ") + misfit)),
+                AllOf(StartsWith("system.yaml:8: workloads."),
+                      HasSubstr("cannot check this workload; allowed: linearizable")));
+  }
+}
+
+TEST(SystemDescription, OnlyTheFirstWorkloadDependsOnTheOrderOfKeys) {
+  const SystemDescription system = read(
+      "workloads: {set: , counter: }\nsearch: {options: {b: [1]}}\noptions: {b: 1, a: 2}\nclient: [c]\n"
+      "node: {processes: {b: [b], a: [a]}}\nname: toy\nversion: 1\n");
+  EXPECT_EQ(system.first_workload, "set");
+  EXPECT_EQ(system.options.at(0).name, "a");
+  EXPECT_EQ(system.processes.at(0).name, "a");
+  EXPECT_THAT(system.search_options.at("b"), ElementsAre("1"));
+}
+
+TEST(SystemDescription, AnErrorInADefaultNamesTheUsersFile) {
+  EXPECT_THAT(
+      error_of("version: 1\nname: a\ncompose: a\nentry: web\noptions: {timeout: {secret: on, env: T}}"),
+      StartsWith("system.yaml:1: plan.client.operation_timeout has the unknown placeholder"));
 }
 
 TEST(SystemDescription, ASetThatMayBeStaleIsNotCheckedForLinearizability) {

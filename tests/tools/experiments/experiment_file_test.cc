@@ -78,7 +78,7 @@ TEST(ExperimentFile, RefusesAMistakeWithItsLine) {
     const char* says;
   };
   for (const Mistake& mistake : std::vector<Mistake>{
-           {"version: 1", "version: 2", 1, "Allowed: 1"},
+           {"version: 1", "version: 2", 1, "version must be 1"},
            {"name: example", "name: ../up", 2, "letters, digits"},
            {"question:", "qestion:", 3, "unknown key 'qestion'"},
            {"  nodes: 3", "  nodes: three", 5, "whole number"},
@@ -89,7 +89,7 @@ TEST(ExperimentFile, RefusesAMistakeWithItsLine) {
            {"protocol: [", "seed: [", 11, "chooses the seeds"},
            {"events.0.for", "events.7.for", 12, "not an index"},
            {"{faults: ~}", "{fault: ~}", 12, "no such setting to remove"},
-           {"measure: p50", "measure: speed", 14, "Allowed: served"},
+           {"measure: p50", "measure: speed", 14, "allowed: served"},
            {"measure: p50", "measure: gray", 14, "the simulator has no health checks"},
            {"measure: p50", "measure: invalid", 14, "no ratio"},
            {", most: 1.5", "", 14, "a bound is missing"},
