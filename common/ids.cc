@@ -1,6 +1,6 @@
 #include "common/ids.h"
 
-#include <charconv>
+#include "common/text_parts.h"
 
 namespace ordeal {
 
@@ -10,11 +10,8 @@ std::string node_name(NodeId node) {
 
 NodeId parse_node_name(std::string_view text) {
   if (text.size() < 2 || text[0] != 'n' || text[1] == '0') return kNoNode;
-  std::uint32_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data() + 1, end, number);
-  if (error != std::errc() || stop != end) return kNoNode;
-  return NodeId(number);
+  const std::optional<std::uint32_t> number = to_number<std::uint32_t>(text.substr(1));
+  return number ? NodeId(*number) : kNoNode;
 }
 
 }  // namespace ordeal

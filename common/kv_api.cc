@@ -1,10 +1,11 @@
 #include "common/kv_api.h"
 
+#include "common/text_parts.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace ordeal::kv {
 namespace {
@@ -89,10 +90,7 @@ bool is_lock_step(StepKind kind) {
 }
 
 std::optional<std::int64_t> read_number(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return to_number<std::int64_t>(text);
 }
 
 std::optional<std::string> find_fault(const Command& command) {

@@ -1,5 +1,6 @@
 #include "common/quantity.h"
 
+#include "common/text_parts.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -14,11 +15,6 @@ namespace ordeal {
 namespace {
 
 constexpr std::string_view kDecimalCharacters = "0123456789_.";
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
 
 Error refuse_quantity(std::string_view text, std::string_view why) {
   return invalid_argument(fmt::format("'{}' {}", terminal_text(text), why));

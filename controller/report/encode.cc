@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "common/text_parts.h"
+#include "common/shell_word.h"
 
 namespace ordeal::report {
 
@@ -27,13 +27,6 @@ std::string escape_script(std::string_view json) {
     }
   }
   return out;
-}
-
-std::string shell_word(std::string_view bytes) {
-  constexpr std::string_view kPlain =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:=,+@%-";
-  if (!bytes.empty() && bytes.find_first_not_of(kPlain) == std::string_view::npos) return std::string(bytes);
-  return "'" + replace_all(std::string(bytes), "'", "'\\''") + "'";
 }
 
 std::string table_cell(std::string_view label, std::string_view html) {

@@ -14,8 +14,7 @@ namespace ordeal::report {
 using svg::escape_html;
 /// JSON text for a script element of type application/json: no <, > or & is left in it.
 [[nodiscard]] std::string escape_script(std::string_view json);
-/// One word of a POSIX shell command, quoted when it needs it.
-[[nodiscard]] std::string shell_word(std::string_view bytes);
+/// A line for a POSIX shell.
 [[nodiscard]] std::string command_words(const std::vector<std::string>& words);
 /// A cell of a table's row: `html` as it is, a dash when there is nothing; the label heads it on narrow
 /// screens.

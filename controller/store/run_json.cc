@@ -1,12 +1,11 @@
 #include "controller/store/run_json.h"
 
 #include "checkers/finding_json.h"
+#include "common/text_parts.h"
 #include "controller/store/document.h"
 #include "controller/store/health_log.h"
 
 #include <fmt/format.h>
-
-#include <charconv>
 
 namespace ordeal {
 
@@ -72,8 +71,9 @@ static void json_fields(JsonFields& json, ComponentInfo& component) {
 static void seed_field(JsonFields& json, std::uint64_t& seed) {
   const std::optional<std::string> text = json.converted("seed", fmt::to_string(seed));
   if (!text) return;
-  const auto [stop, error] = std::from_chars(text->data(), text->data() + text->size(), seed);
-  if (error != std::errc() || stop != text->data() + text->size())
+  const std::optional<std::uint64_t> number = to_number<std::uint64_t>(*text);
+  seed = number.value_or(seed);
+  if (!number)
     json.refuse(fmt::format("run.json: 'seed' is '{}', expected a decimal number as a string", *text));
 }
 

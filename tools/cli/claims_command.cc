@@ -1,6 +1,7 @@
 #include "tools/cli/experiment_command.h"
 
 #include "common/byte_text.h"
+#include "common/shell_word.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/campaign/shipped_files.h"
@@ -71,7 +72,7 @@ std::string matching_lines(const ClaimFolder& folder, const ClaimsOptions& optio
 std::string claim_command(const ClaimsOptions& options, const MeasuredClaim& claim) {
   return fmt::format("ordeal claims run {}{}",
                      claim.rival_of.empty() ? claim.experiment.name : claim.rival_of + " --rival",
-                     options.folder.empty() ? "" : " --folder " + report::shell_word(options.folder));
+                     options.folder.empty() ? "" : " --folder " + shell_word(options.folder));
 }
 
 std::string episode_lines(const experiments::Episode& episode, const std::vector<MeasuredClaim>& claims,

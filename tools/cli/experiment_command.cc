@@ -1,9 +1,9 @@
 #include "tools/cli/experiment_command.h"
 
+#include "common/shell_word.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/env/places.h"
-#include "controller/report/encode.h"
 #include "controller/statistics/intervals.h"
 #include "controller/store/store.h"
 #include "tools/cli/confirmation.h"
@@ -164,9 +164,9 @@ experiments::Runner::OnProgress show_runs(const std::string& environment, double
 
 /// The command that repeats it, for its report.
 std::string experiment_command_line(const experiments::ExperimentFile& file, const std::string& environment) {
-  std::string command = "ordeal experiment " + report::shell_word(file.path);
-  if (!file.system.empty()) command += " --system " + report::shell_word(file.system);
-  for (const std::string& setting : file.settings) command += " --set " + report::shell_word(setting);
+  std::string command = "ordeal experiment " + shell_word(file.path);
+  if (!file.system.empty()) command += " --system " + shell_word(file.system);
+  for (const std::string& setting : file.settings) command += " --set " + shell_word(setting);
   return environment.empty() ? command : command + " --env " + environment;
 }
 

@@ -1,5 +1,6 @@
 #include "tools/cli/learn_command.h"
 
+#include "common/shell_word.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/report/encode.h"
@@ -52,7 +53,7 @@ struct OpenCourse {
 std::string path_from_here(const std::filesystem::path& path) {
   std::error_code error;
   const std::filesystem::path relative = std::filesystem::proximate(path, error);
-  return report::shell_word((error ? path : relative).string());
+  return shell_word((error ? path : relative).string());
 }
 
 std::string login_name() {

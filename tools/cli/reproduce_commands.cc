@@ -1,5 +1,6 @@
 // `ordeal shrink` and `ordeal export`.
 
+#include "common/shell_word.h"
 #include "common/user_text.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/make_plan.h"
@@ -112,7 +113,7 @@ int shrink_command(ShrinkFlags flags) {
   const auto result = reproduce::shrink_run(
       *run, *loaded, {milliseconds(static_cast<std::int64_t>(flags.seconds * 1000)), flags.runs, print_line});
   if (!result.ok()) return exit_with("shrink", result.error(), Stage::kBeforeRun);
-  const std::string export_it = "ordeal export " + report::shell_word(run->directory.string());
+  const std::string export_it = "ordeal export " + shell_word(run->directory.string());
   if (!*result) {
     fmt::print("\nNo plan has repeated the failure.\n{}",
                next_line("if it was stopped, the same command continues. To report the run as it is: " +
@@ -130,7 +131,7 @@ int shrink_command(ShrinkFlags flags) {
   print_line("plan: " +
              (run->directory / reproduce::kShrunkFolder / report::file_names::kPlanGiven).string());
   if (place->is_guest)
-    print_line("replay: ordeal replay " + report::shell_word(shrunk.example_in(run->directory).string()));
+    print_line("replay: ordeal replay " + shell_word(shrunk.example_in(run->directory).string()));
   print_line("next: " + (shrunk.is_finished
                              ? export_it
                              : "it was stopped early, and the same command continues. Or run " + export_it));

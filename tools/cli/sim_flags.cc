@@ -1,6 +1,6 @@
 #include "tools/cli/sim_command.h"
 
-#include "controller/report/encode.h"
+#include "common/shell_word.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -114,8 +114,7 @@ std::string sim_command_without_seeds(const std::vector<std::string>& argv) {
            {argv.begin() + (argv.empty() ? 0 : 1), argv.end()},
            {"--seed", "--seeds", "--jobs", "--budget", "--hashes", "--shrink", "--junit"})) {
     const std::string flag = word.substr(0, word.find('='));
-    if (flag != "--keep-going" && flag != "--json" && flag != "--no-store")
-      command += " " + report::shell_word(word);
+    if (flag != "--keep-going" && flag != "--json" && flag != "--no-store") command += " " + shell_word(word);
   }
   return command;
 }

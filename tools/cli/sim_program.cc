@@ -1,6 +1,7 @@
 #include "tools/cli/sim_program.h"
 
 #include "common/byte_text.h"
+#include "common/shell_word.h"
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
@@ -93,8 +94,8 @@ void print_vacuous(const report::VerdictRecord& verdict) {
 }
 
 std::string debug_advice(const SimCommandOptions& options, const std::string& file) {
-  return fmt::format("to debug it, run: ordeal serve --bin {} --plan {}",
-                     report::shell_word(options.bin.value()), report::shell_word(file));
+  return fmt::format("to debug it, run: ordeal serve --bin {} --plan {}", shell_word(options.bin.value()),
+                     shell_word(file));
 }
 
 int shrink_program_run(const SimCommandOptions& options, ticks::Simulator& simulator,

@@ -1,11 +1,11 @@
 #include "tools/cli/sim_seed.h"
 
+#include "common/shell_word.h"
 #include "common/user_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/env/fault_support.h"
-#include "controller/report/encode.h"
 #include "controller/results/verdict_text.h"
 #include "controller/sim/search/explore.h"
 #include "controller/sim/search/shrink.h"
@@ -91,7 +91,7 @@ int shrink_to_file(const SimCommandOptions& options, const Plan& plan, std::uint
     fmt::print(stderr, "ordeal sim: cannot write {}. The shrunk plan is:\n{}", *options.shrink, content);
     return kExitInternal;
   }
-  const std::string path = report::shell_word(*options.shrink);
+  const std::string path = shell_word(*options.shrink);
   ending.next = options.for_real_nodes
                     ? fmt::format("to try it on real nodes, run: ordeal run --plan {} --test-count 10", path)
                     : fmt::format("to replay the shrunk plan, run: ordeal sim --plan {}", path);
@@ -168,7 +168,7 @@ int follow_up_failure(const SimCommandOptions& options, const Plan& plan, std::u
   if (plan.name == "shrunk") return kExitInvalid;
   ending.next = fmt::format("to shrink the failure, run: {} --seed {} --shrink {}",
                             sim_command_without_seeds(options.argv), seed,
-                            report::shell_word(options.shrink.value_or("small.yaml")));
+                            shell_word(options.shrink.value_or("small.yaml")));
   return kExitInvalid;
 }
 

@@ -1,6 +1,7 @@
 // The commands that test nothing: `ordeal doctor`, `ordeal init` and `ordeal player`.
 
 #include "common/byte_text.h"
+#include "common/shell_word.h"
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/new_system.h"
@@ -55,7 +56,7 @@ int player_command(const PlayerOptions& options) {
 int init_application(const std::string& folder, const std::string& from) {
   const Result<campaign::NewApplication> made = campaign::write_application(folder, from);
   if (!made.ok()) return exit_with("init", made.error(), Stage::kBeforeRun);
-  const std::string word = report::shell_word(terminal_text(folder, PATH_MAX));
+  const std::string word = shell_word(terminal_text(folder, PATH_MAX));
   fmt::print(
       "Wrote {}/system.yaml. Ordeal will send GET {} to {}. If that guess is wrong, change the file.\n", word,
       terminal_text(made->request), made->entry);
@@ -123,7 +124,7 @@ int init_command(const std::string& folder, const std::string& from) {
       "Test it with a built-in workload, and then with its own workload, checker and fault:\n\n"
       "    ordeal run --system {0} --time-limit 20\n"
       "    ordeal run --system {0} --time-limit 20 --workload seats --nemesis kill,read-only\n",
-      report::shell_word(terminal_text(folder, PATH_MAX)));
+      shell_word(terminal_text(folder, PATH_MAX)));
   return kExitValid;
 }
 

@@ -1,5 +1,6 @@
 #include "tools/learn/exchange.h"
 
+#include "common/text_parts.h"
 #include "os/clocks.h"
 #include "os/files.h"
 
@@ -28,12 +29,11 @@ std::string read_some(os::Fd& pipe) {
 /// Removes the finished lines from the text, and returns those that are not blank.
 std::vector<std::string> take_lines(std::string& text) {
   std::vector<std::string> lines;
-  std::size_t start = 0;
-  for (auto end = text.find('\n'); end != std::string::npos; start = end + 1, end = text.find('\n', start)) {
-    const std::size_t first = text.find_first_not_of(" \t\r", start);
-    if (first < end) lines.push_back(text.substr(first, text.find_last_not_of(" \t\r", end - 1) + 1 - first));
+  const std::size_t whole = text.rfind('\n') + 1;
+  for (const std::string_view line : split_at(std::string_view(text).substr(0, whole), "\n")) {
+    if (!without_blanks(line).empty()) lines.emplace_back(without_blanks(line));
   }
-  text.erase(0, start);
+  text.erase(0, whole);
   return lines;
 }
 

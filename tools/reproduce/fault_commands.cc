@@ -1,6 +1,7 @@
 #include "tools/reproduce/fault_commands.h"
 
 #include "checkers/detail_members.h"
+#include "common/shell_word.h"
 #include "common/text_parts.h"
 #include "controller/report/encode.h"
 #include "controller/systems/external/commands.h"
@@ -101,7 +102,7 @@ class FaultWriter {
  private:
   [[nodiscard]] bool has(std::string_view member) const { return asked_.find(member) != nullptr; }
   [[nodiscard]] std::string figure(std::string_view member) const {
-    return has(member) ? report::shell_word(to_text(asked_.member(member))) : "0";
+    return has(member) ? shell_word(to_text(asked_.member(member))) : "0";
   }
 
   void on_nodes(std::vector<std::string>& lines, std::string_view verb, const std::string& rest = "") const {

@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "checkers/formats/json_text.h"
 #include "common/quantity.h"
+#include "common/shell_word.h"
 #include "common/text_parts.h"
 #include "controller/report/encode.h"
 #include "controller/run/commands/command_terms.h"
@@ -20,8 +21,6 @@
 
 namespace ordeal::reproduce {
 namespace {
-
-using report::shell_word;
 
 /// The load goes on for this long after the violation or a stop, because the script's steps may be late.
 constexpr Duration kLoadAfter = seconds(3);

@@ -1,6 +1,7 @@
 #include "tools/reproduce/shell_steps.h"
 
 #include "checkers/detail_members.h"
+#include "common/shell_word.h"
 #include "common/text_parts.h"
 #include "controller/campaign/request_log.h"
 #include "controller/env/addresses.h"
@@ -23,7 +24,6 @@ namespace ordeal::reproduce {
 namespace {
 
 using report::FaultRecord;
-using report::shell_word;
 
 constexpr std::size_t kReplyCharactersMax = 400;
 

@@ -1,5 +1,6 @@
 #include "tools/search/page.h"
 
+#include "common/shell_word.h"
 #include "common/user_text.h"
 #include "controller/report/encode.h"
 #include "controller/report/page.h"
@@ -236,8 +237,7 @@ std::string unproven_html(const Planner& planner, const Folder& folder) {
 
 std::string replay_command(const Folder& folder, std::size_t problem, std::size_t route,
                            const std::string& flags) {
-  return fmt::format("ordeal run --plan {}{}", report::shell_word(folder.plan_of(problem, route).string()),
-                     flags);
+  return fmt::format("ordeal run --plan {}{}", shell_word(folder.plan_of(problem, route).string()), flags);
 }
 
 std::string render_search_page(const Heading& heading, const Planner& planner, const Folder& folder) {

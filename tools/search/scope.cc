@@ -1,10 +1,10 @@
 #include "tools/search/scope.h"
 
 #include "common/message_fault.h"
+#include "common/shell_word.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/encode.h"
 #include "controller/run/commands/command_terms.h"
 #include "nemesis/faults/traits.h"
 #include "tools/search/fault_roles.h"
@@ -218,7 +218,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   Setting setting;
   setting.heading.system = first->system->name(usual->plan);
   if (place.name != env::kDefaultPlace) setting.heading.flags = fmt::format(" --env {}", place.name);
-  for (const std::string& flag : place.flags) setting.heading.flags += " " + report::shell_word(flag);
+  for (const std::string& flag : place.flags) setting.heading.flags += " " + shell_word(flag);
   for (const campaign::PlanOptions& variant : variants) {
     Result<campaign::MadePlan> made = campaign::make_plan(variant);
     if (!made.ok()) return made.error();

@@ -1,5 +1,6 @@
 #include "tools/serve/metrics_export.h"
 
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "os/files.h"
 #include "os/pipe.h"
@@ -19,7 +20,6 @@
 
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
@@ -87,10 +87,9 @@ Result<MetricsAddress> parse_metrics_address(std::string_view text) {
   const bool bracketed = host.starts_with('[') && host.ends_with(']');
   if (bracketed) host = host.substr(1, host.size() - 2);
   in6_addr unused{};
-  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), address.port);
-  if (error == std::errc() && end == port.data() + port.size() &&
-      ::inet_pton(bracketed ? AF_INET6 : AF_INET, host.c_str(), &unused) == 1)
-    return address;
+  const std::optional<std::uint16_t> number = to_number<std::uint16_t>(port);
+  address.port = number.value_or(0);
+  if (number && ::inet_pton(bracketed ? AF_INET6 : AF_INET, host.c_str(), &unused) == 1) return address;
   return invalid_argument(
       fmt::format("is '{}'; allowed: a port, or an IP address and a port, such as 9464, 0.0.0.0:9464 or "
                   "[::1]:9464",

@@ -2,7 +2,7 @@
 
 #include "checkers/detail_members.h"
 #include "common/quantity.h"
-#include "common/text_parts.h"
+#include "common/shell_word.h"
 #include "common/user_text.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/command_assertions.h"
@@ -42,7 +42,7 @@ void restore(const std::map<std::filesystem::path, std::string>& files) {
 
 std::string command_text(const std::vector<std::string>& words, std::span<const std::string> variables) {
   std::string text;
-  for (const std::string& word : words) text += " '" + replace_all(word, "'", R"('\'')") + "'";
+  for (const std::string& word : words) text += " " + shell_word(word);
   std::string assignments;
   for (const std::string& variable : variables) {
     const std::string name = variable.substr(0, variable.find('='));

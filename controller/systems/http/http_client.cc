@@ -3,6 +3,7 @@
 #include "checkers/detail_members.h"
 #include "common/byte_text.h"
 #include "common/check.h"
+#include "common/shell_word.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "os/certificates.h"
@@ -138,10 +139,9 @@ std::optional<Failure> get(const Settings& settings, const Destination& to, Dura
 }
 
 std::string curl_command(const Settings& settings, const Destination& to) {
-  const auto word = [](const std::string& text) { return " '" + replace_all(text, "'", R"('\'')") + "'"; };
-  return fmt::format("curl -i{}{}{}{}", settings.verifies ? "" : " -k",
+  return fmt::format("curl -i{}{}{} {}", settings.verifies ? "" : " -k",
                      settings.header.empty() ? "" : R"( -H "$HEADER")",
-                     to.route.empty() ? "" : " --connect-to" + word(to.route), word(to.url));
+                     to.route.empty() ? "" : " --connect-to " + shell_word(to.route), shell_word(to.url));
 }
 
 Value::Map failed_with(const std::string& error) {

@@ -1,6 +1,7 @@
 #include "controller/report/encode.h"
 
 #include "checkers/formats/json_text.h"
+#include "common/shell_word.h"
 #include "controller/timeline/wording.h"
 
 #include <gmock/gmock.h>
