@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/shell_word.h"
+#include "common/text_parts.h"
 
 namespace ordeal::report {
 
@@ -25,6 +26,22 @@ std::string escape_script(std::string_view json) {
     } else {
       out += c;
     }
+  }
+  return out;
+}
+
+std::string escape_markdown(std::string_view text) {
+  constexpr std::string_view kMarkup = "\\`*_[]<>|#&~$";
+  const std::string line = replace_all(printable(text), "\n", " ");
+  std::string out;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    // Renderers make links of addresses such as http://a and www.a.
+    const bool joins_address = (line[i] == ':' && i + 1 < line.size() && line[i + 1] != ' ') ||
+                               (line[i] == '.' && out.ends_with("www"));
+    if (joins_address || kMarkup.find(line[i]) != std::string_view::npos) out += '\\';
+    out += line[i];
+    // Trackers look for mentions in the rendered text, where a backslash is gone.
+    if (line[i] == '@') out += "<!---->";
   }
   return out;
 }

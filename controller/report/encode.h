@@ -1,6 +1,6 @@
 #pragma once
-// Text made safe for where it goes: HTML, a script element, a shell line. Everything that comes from
-// a history, a plan or a node passes through here before it reaches a page.
+// Text made safe for where it goes: HTML, a script element, Markdown, a shell line. Everything that comes
+// from a history, a plan or a node passes through here before it reaches a page.
 
 #include "common/byte_text.h"
 #include "controller/svg/svg.h"
@@ -14,6 +14,9 @@ namespace ordeal::report {
 using svg::escape_html;
 /// JSON text for a script element of type application/json: no <, > or & is left in it.
 [[nodiscard]] std::string escape_script(std::string_view json);
+/// One line of Markdown that shows the text as it is, also in a table. It makes no link and notifies nobody.
+/// Put it after other text, because a digit or a dash at the start of a line would begin a list.
+[[nodiscard]] std::string escape_markdown(std::string_view text);
 /// A line for a POSIX shell.
 [[nodiscard]] std::string command_words(const std::vector<std::string>& words);
 /// A cell of a table's row: `html` as it is, a dash when there is nothing; the label heads it on narrow

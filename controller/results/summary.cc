@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
+#include "controller/report/encode.h"
 #include "controller/report/round_table.h"
 #include "controller/results/output_file.h"
 
@@ -20,20 +21,8 @@ constexpr std::size_t kSummaryResultsMax = 20;
 constexpr std::size_t kSummaryRoundsMax = 100;
 constexpr std::size_t kSummaryTextMax = 2000;
 
-/// Renderers also make links of addresses, and mentions, emoji and formulas of `@`, `:` and `$`. An entity
-/// keeps most from that, and means the same inside a table.
 std::string markdown_text(std::string_view text) {
-  constexpr std::string_view kMarkup = "\\`*_[]<>&|~#!@$";
-  const std::string line = terminal_text(text, kSummaryTextMax);
-  std::string out;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    const bool joins_words = i + 1 < line.size() && line[i + 1] != ' ';
-    const bool is_markup = kMarkup.find(line[i]) != std::string_view::npos ||
-                           (line[i] == ':' && joins_words) ||
-                           (line[i] == '.' && std::string_view(line).substr(0, i).ends_with("www"));
-    out += is_markup ? fmt::format("&#{};", static_cast<int>(line[i])) : std::string(1, line[i]);
-  }
-  return out;
+  return escape_markdown(terminal_text(text, kSummaryTextMax));
 }
 
 /// A fence ends only at a line of backticks, and each line here is one command.

@@ -20,14 +20,8 @@ constexpr std::size_t kListedMax = 30;
 /// Trackers limit the length of a text.
 constexpr std::size_t kShownScriptBytesMax = 20'000;
 
-/// A tracker then shows it as it is, and notifies nobody.
 std::string escaped(std::string_view text) {
-  std::string plain;
-  for (const char c : terminal_text(text, 2000)) {
-    if (std::string_view("\\`*_[]<>|&~").find(c) != std::string_view::npos) plain += '\\';
-    plain += c == '@' ? "@<!---->" : std::string(1, c);
-  }
-  return plain;
+  return report::escape_markdown(terminal_text(text, 2000));
 }
 
 std::string block(std::string_view language, const std::string& text) {

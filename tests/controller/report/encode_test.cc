@@ -41,6 +41,13 @@ TEST(Encode, AScriptElementCannotBeLeft) {
   EXPECT_EQ(parse_json(safe).value(), parse_json(json).value()) << "the text means the same";
 }
 
+TEST(Encode, MarkdownKeepsTextFromBecomingMarkup) {
+  EXPECT_EQ(escape_markdown("![a](b) <i>|*c*_`d`~#1 $x$ &lt; \\\nnext"),
+            R"(!\[a\](b) \<i\>\|\*c\*\_\`d\`\~\#1 \$x\$ \&lt; \\ next)");
+  EXPECT_EQ(escape_markdown("@ann http://a www.b"), R"(@<!---->ann http\://a www\.b)");
+  EXPECT_EQ(escape_markdown("Lost: 1.5 % (of 20)!"), "Lost: 1.5 % (of 20)!");
+}
+
 TEST(Encode, AShellReadsAWordBack) {
   for (const std::string word :
        {"plain", "", "two words", "it's", "$(touch /tmp/x)", "a\"b", "*", "-x=1", "~", "a\\b"}) {
