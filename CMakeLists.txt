@@ -57,6 +57,7 @@ if(ORDEAL_ONLY_CHECKERS)
   return()
 endif()
 
+include(cmake/libarchive.cmake)
 add_subdirectory(common/yaml)
 add_subdirectory(os)
 add_subdirectory(workloads)

@@ -5,10 +5,13 @@ include(CheckCXXSourceCompiles)
 
 function(ordeal_add_libarchive)
   set(CMAKE_REQUIRED_INCLUDES ${LibArchive_INCLUDE_DIRS})
-  set(CMAKE_REQUIRED_LIBRARIES -l:libarchive.a z bz2 lzma zstd nettle)
+  # The tar writer shares a file with the table of all writers, and one of those needs libxml2. The linker drops the unused table.
+  set(CMAKE_REQUIRED_LIBRARIES -Wl,--gc-sections -l:libarchive.a z bz2 lzma zstd nettle)
   check_cxx_source_compiles([[
     #include <archive.h>
-    int main() { return archive_read_support_format_zip_seekable(archive_read_new()); }
+    int main() {
+      return archive_read_support_format_zip_seekable(archive_read_new()) + archive_write_set_format_gnutar(archive_write_new());
+    }
   ]] ORDEAL_STATIC_LIBARCHIVE)
   add_library(ordeal_libarchive INTERFACE IMPORTED GLOBAL)
   target_include_directories(ordeal_libarchive INTERFACE ${LibArchive_INCLUDE_DIRS})

@@ -15,7 +15,7 @@ ordeal_library(env_core
           driver/file_call_watch.cc driver/listener_effects.cc wire/file_call_wire.cc local/local.cc private_folders.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/own_address.cc wire/reach.cc wire/transport.cc
   DEPS ordeal::common ordeal::os ordeal::faults ordeal::run ordeal::shim
-  PRIVATE_DEPS ordeal::formats ordeal::os_file_calls ordeal::os_json CURL::libcurl Boost::json Threads::Threads)
+  PRIVATE_DEPS ordeal::formats ordeal::os_file_calls ordeal::os_json CURL::libcurl Boost::json Threads::Threads ordeal_libarchive)
 
 ordeal_library(env_docker
   HEADERS docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h
@@ -55,7 +55,7 @@ ordeal_library(env_k8s
           k8s/api/workloads.cc k8s/cluster/change_log.cc k8s/cluster/change_setup.cc k8s/cluster/service_load.cc
           k8s/api/pod_exec.cc
   DEPS ordeal::env_core
-  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ZLIB::ZLIB)
+  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ordeal_libarchive)
 
 ordeal_library(env_ssh
   HEADERS ssh/link_check.h ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h

@@ -1,5 +1,3 @@
-include(${PROJECT_SOURCE_DIR}/cmake/libarchive.cmake)
-
 ordeal_library(learn
   HEADERS check.h course.h grade.h grade_formats.h isolate.h lesson.h sample.h start.h step.h variables.h
           origins.h own_history.h submissions.h unpack.h exchange.h handout.h lab_program.h pattern.h play.h script.h

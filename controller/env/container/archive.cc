@@ -1,110 +1,75 @@
 #include "controller/env/container/archive.h"
 
-#include <fmt/format.h>
+#include "common/check.h"
+
+#include <archive.h>
+#include <archive_entry.h>
 
 #include <algorithm>
 
 namespace ordeal::env::docker {
 namespace {
 
-constexpr std::size_t kBlock = 512;
-constexpr std::size_t kNameMax = 100;
-constexpr std::size_t kPrefixMax = 155;
-
-void put_text(std::string& header, std::size_t at, std::string_view text) {
-  std::copy(text.begin(), text.end(), header.begin() + static_cast<std::ptrdiff_t>(at));
+la_ssize_t append_bytes(::archive* /*writer*/, void* bytes, const void* block, std::size_t size) {
+  static_cast<std::string*>(bytes)->append(static_cast<const char*>(block), size);
+  return static_cast<la_ssize_t>(size);
 }
 
-/// Octal digits, a zero byte after them.
-void put_octal(std::string& header, std::size_t at, std::size_t width, std::uint64_t number) {
-  put_text(header, at, fmt::format("{:0{}o}", number, width - 1));
-}
-
-/// Where a long path is divided, at a slash; npos: nowhere.
-std::size_t division(std::string_view path) {
-  if (path.size() <= kNameMax) return 0;
-  const std::size_t slash = path.find('/', path.size() - kNameMax - 1);
-  return slash == std::string_view::npos || slash > kPrefixMax ? std::string_view::npos : slash;
-}
-
-/// It begins with its own length, digits included.
-std::string pax_record(std::string_view key, std::string_view value) {
-  const std::string rest = fmt::format(" {}={}\n", key, value);
-  std::size_t length = rest.size();
-  while (std::to_string(length).size() + rest.size() != length) ++length;
-  return std::to_string(length) + rest;
+std::string relative_to_root(std::string_view path) {
+  return std::string(path.substr(std::min(path.find_first_not_of('/'), path.size())));
 }
 
 }  // namespace
 
-Status Archive::add_file(std::string_view path, std::string_view content, std::uint32_t mode) {
-  return add('0', path, "", mode, content);
+Archive::Archive() : writer_(archive_write_new(), archive_write_free) {
+  // GNU's format takes any name and any owner. The pax format would convert names by the locale.
+  ORDEAL_CHECK(archive_write_set_format_gnutar(writer_.get()) == ARCHIVE_OK);
+  // Without padding, the mark of the end has a fixed size, and can be cut off to join two archives.
+  ORDEAL_CHECK(archive_write_set_bytes_per_block(writer_.get(), 0) == ARCHIVE_OK);
+  ORDEAL_CHECK(archive_write_open(writer_.get(), &bytes_, nullptr, append_bytes, nullptr) == ARCHIVE_OK);
 }
 
-Status Archive::add_folder(std::string_view path, std::uint32_t mode) {
-  return add('5', path, "", mode, "");
+void Archive::add_file(std::string_view path, std::string_view content, std::uint32_t mode) {
+  add(S_IFREG, path, mode, content);
 }
 
-Status Archive::add_link(std::string_view path, std::string_view target) {
-  return add('2', path, target, 0777, "");
+void Archive::add_folder(std::string_view path, std::uint32_t mode) {
+  add(S_IFDIR, path, mode, "");
 }
 
-Status Archive::add(char type, std::string_view path, std::string_view target, std::uint32_t mode,
-                    std::string_view content) {
-  while (path.starts_with('/')) path.remove_prefix(1);
-  if (division(path) == std::string_view::npos || target.size() > kNameMax)
-    return Error{ErrorCode::kUnsupported, fmt::format("/{}: this path is too long for an image", path)};
+void Archive::add_link(std::string_view path, std::string_view target) {
+  add(S_IFLNK, path, 0777, target);
+}
+
+void Archive::add(mode_t type, std::string_view path, std::uint32_t mode, std::string_view content) {
+  const std::string name = relative_to_root(path);
   // Docker's vfs driver and rootless engines give mode 0600 to a folder that has no entry. A node, which
   // lacks DAC_OVERRIDE, could not enter it.
-  if (const std::size_t slash = path.rfind('/');
-      slash != std::string_view::npos && !paths_.contains(std::string(path.substr(0, slash)))) {
-    if (Status parent = add_folder(path.substr(0, slash)); !parent.ok()) return parent;
-  }
-  paths_.emplace(path);
-  add_entry({type, std::string(path), std::string(target), mode}, content);
-  return {};
+  if (const std::size_t slash = name.rfind('/');
+      slash != std::string::npos && !paths_.contains(name.substr(0, slash)))
+    add_folder(name.substr(0, slash));
+  paths_.insert(name);
+  add_entry({type, name, mode}, content);
 }
 
 void Archive::add_entry(const Entry& entry, std::string_view content) {
-  constexpr std::uint64_t kIdMax = 07777777;
-  constexpr std::uint64_t kTimeMax = 077777777777;
-  std::string_view path = entry.path;
-  while (path.starts_with('/')) path.remove_prefix(1);
-  std::string extended;
-  if (division(path) == std::string_view::npos) {
-    extended += pax_record("path", path);
-    path = path.substr(0, kNameMax);
-  }
-  if (entry.target.size() > kNameMax) extended += pax_record("linkpath", entry.target);
-  if (entry.user > kIdMax) extended += pax_record("uid", std::to_string(entry.user));
-  if (entry.group > kIdMax) extended += pax_record("gid", std::to_string(entry.group));
-  if (!extended.empty()) add_entry({'x', "pax"}, extended);
-  const std::size_t cut = division(path);
-  // Name 0, mode 100, owner 108, group 116, size 124, time 136, sum 148, type 156, target 157, magic 257,
-  // prefix 345.
-  std::string header(kBlock, '\0');
-  put_text(header, 0, cut == 0 ? path : path.substr(cut + 1));
-  put_octal(header, 100, 8, entry.mode);
-  put_octal(header, 108, 8, std::min(entry.user, kIdMax));
-  put_octal(header, 116, 8, std::min(entry.group, kIdMax));
-  put_octal(header, 124, 12, content.size());
-  put_octal(header, 136, 12, std::min(entry.changed, kTimeMax));
-  put_text(header, 148, "        ");
-  header[156] = entry.type;
-  put_text(header, 157, entry.target.substr(0, kNameMax));
-  put_text(header, 257, std::string_view("ustar\00000", 8));
-  put_text(header, 345, path.substr(0, cut));
-  std::uint64_t sum = 0;
-  for (const char c : header) sum += static_cast<unsigned char>(c);
-  put_octal(header, 148, 7, sum);
-  header[154] = '\0';
-  bytes_ += header;
-  bytes_ += content;
-  bytes_.append((kBlock - content.size() % kBlock) % kBlock, '\0');
+  const std::unique_ptr<archive_entry, void (*)(archive_entry*)> header(archive_entry_new(),
+                                                                        archive_entry_free);
+  const auto size = static_cast<la_ssize_t>(entry.type == S_IFREG ? content.size() : 0);
+  archive_entry_set_pathname(header.get(), relative_to_root(entry.path).c_str());
+  archive_entry_set_mode(header.get(), entry.type | (entry.mode & ALLPERMS));
+  archive_entry_set_uid(header.get(), entry.user);
+  archive_entry_set_gid(header.get(), entry.group);
+  // The format has eleven octal digits for the time.
+  archive_entry_set_mtime(header.get(), std::min<std::int64_t>(entry.changed, 077777777777), 0);
+  archive_entry_set_size(header.get(), size);
+  if (entry.type == S_IFLNK) archive_entry_set_symlink(header.get(), std::string(content).c_str());
+  ORDEAL_CHECK(archive_write_header(writer_.get(), header.get()) == ARCHIVE_OK);
+  if (size > 0) ORDEAL_CHECK(archive_write_data(writer_.get(), content.data(), content.size()) == size);
 }
 
 std::string Archive::finish() && {
-  bytes_.append(2 * kBlock, '\0');
+  ORDEAL_CHECK(archive_write_close(writer_.get()) == ARCHIVE_OK);
   return std::move(bytes_);
 }
 

@@ -149,19 +149,16 @@ std::string users_of(const std::string& user) {
 
 Result<std::string> make_archive(const Packed& packed, const std::string& users) {
   Archive archive;
-  Status done = archive.add_folder("tmp", 01777);
-  if (done.ok()) done = archive.add_folder("run");
-  if (done.ok()) done = archive.add_folder("store", 01777);  // `ordeal`'s default, for a user other than root
-  if (done.ok()) done = archive.add_file("etc/passwd", users);
+  archive.add_folder("tmp", 01777);
+  archive.add_folder("run");
+  archive.add_folder("store", 01777);  // `ordeal`'s default, for a user other than root
+  archive.add_file("etc/passwd", users);
   for (const auto& [path, file] : packed.files) {
     const auto content = os::read_file(file, os::kNoSizeLimit);
     if (!content.ok()) return Error{ErrorCode::kPermissionDenied, fmt::format("cannot read {}", file)};
-    if (done.ok()) done = archive.add_file(path, *content, 0755);
+    archive.add_file(path, *content, 0755);
   }
-  for (const auto& [path, target] : packed.links) {
-    if (done.ok()) done = archive.add_link(path, target);
-  }
-  if (!done.ok()) return done.error();
+  for (const auto& [path, target] : packed.links) archive.add_link(path, target);
   return std::move(archive).finish();
 }
 

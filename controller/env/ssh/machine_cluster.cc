@@ -201,12 +201,11 @@ class MachineCluster final : public Cluster {
                             {"agent", process_order(command_of_agent(site), {library_variable()})},
                             {"node", process_order(node.command, node.environment)}});
     docker::Archive archive;
-    Status done = archive.add_folder("data");
+    archive.add_folder("data");
     for (const auto& [path, text] : node.files) {
       ORDEAL_CHECK(path.starts_with(path_of("")));
-      if (done.ok()) done = archive.add_file(path.substr(folder_.size()), text, 0600);
+      archive.add_file(path.substr(folder_.size()), text, 0600);
     }
-    if (!done.ok()) return done.error();
     return std::move(archive).finish();
   }
 

@@ -47,11 +47,14 @@ Status add_program(std::map<std::string, std::string>& files, const std::string&
 /// Everybody may read and execute it, because the node's user is not its owner. The run's folder is closed.
 Status add_copy(docker::Archive& archive, const std::string& path, const fs::path& file) {
   const Result<std::string> content = os::read_file(file, os::kNoSizeLimit);
-  return content.ok() ? archive.add_file(path, *content, 0755) : content.error();
+  if (!content.ok()) return content.error();
+  archive.add_file(path, *content, 0755);
+  return {};
 }
 
 Status add_system(docker::Archive& archive, const std::string& folder) {
-  Status done = archive.add_folder(kSystemFolder);
+  archive.add_folder(kSystemFolder);
+  Status done;
   std::error_code error;
   for (fs::recursive_directory_iterator it(folder, error), end; done.ok() && !error && it != end;
        it.increment(error)) {
@@ -60,9 +63,9 @@ Status add_system(docker::Archive& archive, const std::string& folder) {
     if (it->is_regular_file(dangling))
       done = add_copy(archive, path, it->path());
     else if (it->is_symlink(dangling))
-      done = archive.add_link(path, fs::read_symlink(it->path(), dangling).string());
+      archive.add_link(path, fs::read_symlink(it->path(), dangling).string());
     else if (it->is_directory(dangling))
-      done = archive.add_folder(path);
+      archive.add_folder(path);
   }
   return error ? os::path_error("read", folder, error.value()) : done;
 }

@@ -15,6 +15,6 @@ endif()
 ordeal_test(env_k8s_test SOURCES k8s/access_test.cc k8s/api_test.cc k8s/release_test.cc k8s/services_test.cc k8s/target_test.cc
             DEPS ordeal::env ordeal::os_json Boost::json ordeal::test_support LABEL integration)
 ordeal_test(env_k8s_job_test SOURCES k8s/folder_lines_test.cc k8s/pod_settings_test.cc k8s/shard_job_test.cc
-            DEPS ordeal::env ordeal::os_json ordeal::test_support Boost::json ZLIB::ZLIB LABEL integration)
+            DEPS ordeal::env ordeal::os_json ordeal::test_support Boost::json LABEL integration)
 ordeal_test(env_k8s_safety_test SOURCES k8s/run_traffic_test.cc k8s/safety_test.cc k8s/target_pods_test.cc DEPS ordeal::env ordeal::os_json Boost::json
             LABEL integration)

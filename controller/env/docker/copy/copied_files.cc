@@ -17,10 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr char kFileEntry = '0';
-constexpr char kLinkEntry = '2';
-constexpr char kFolderEntry = '5';
-
 /// A project that mounts its own folder may keep its store there.
 bool is_stored_run(const fs::path& folder) {
   std::error_code ignored;  // Ignored: then it is copied.
@@ -66,21 +62,19 @@ Status check_copy_size(const fs::path& source, const RealPaths& emptied) {
   });
 }
 
-void CopiedFiles::add(const std::string& path, char type, const Owner& owner, const std::string& content,
+void CopiedFiles::add(const std::string& path, mode_t type, const Owner& owner, const std::string& content,
                       std::int64_t changed) {
-  const bool is_link = type == kLinkEntry;
-  archive_.add_entry({type, fs::path(path).lexically_normal(), is_link ? content : "", owner.mode,
-                      static_cast<std::uint64_t>(owner.user), static_cast<std::uint64_t>(owner.group),
-                      static_cast<std::uint64_t>(changed <= 0 ? std::time(nullptr) : changed)},
-                     is_link ? "" : std::string_view(content));
+  archive_.add_entry({type, fs::path(path).lexically_normal(), owner.mode, owner.user, owner.group,
+                      changed <= 0 ? std::time(nullptr) : changed},
+                     content);
 }
 
 void CopiedFiles::add_folder(const std::string& path, const Owner& owner) {
-  add(path, kFolderEntry, owner, "");
+  add(path, S_IFDIR, owner, "");
 }
 
 void CopiedFiles::add_file(const std::string& path, const std::string& content, const Owner& owner) {
-  add(path, kFileEntry, owner, content);
+  add(path, S_IFREG, owner, content);
 }
 
 Status CopiedFiles::add_one(const fs::path& source, const std::string& path) {
@@ -89,13 +83,13 @@ Status CopiedFiles::add_one(const fs::path& source, const std::string& path) {
     return errno == ENOENT ? Status() : os::path_error("copy", source, errno);
   const Owner owner{facts.st_mode & ALLPERMS, facts.st_uid, facts.st_gid};
   std::error_code ignored;  // Ignored: a link that has gone leads nowhere.
-  if (S_ISDIR(facts.st_mode)) add(path, kFolderEntry, owner, "", facts.st_mtime);
-  if (S_ISLNK(facts.st_mode)) add(path, kLinkEntry, owner, fs::read_symlink(source, ignored), facts.st_mtime);
+  if (S_ISDIR(facts.st_mode)) add(path, S_IFDIR, owner, "", facts.st_mtime);
+  if (S_ISLNK(facts.st_mode)) add(path, S_IFLNK, owner, fs::read_symlink(source, ignored), facts.st_mtime);
   if (!S_ISREG(facts.st_mode) && source != "/dev/null") return {};
   const Result<std::string> content =
       S_ISREG(facts.st_mode) ? os::read_file(source, kCopiedBytesMax) : std::string();
   if (!content.ok()) return invalid_argument("cannot copy a bind mount: " + content.error().message);
-  add(path, kFileEntry, owner, *content, facts.st_mtime);
+  add(path, S_IFREG, owner, *content, facts.st_mtime);
   return {};
 }
 

@@ -41,7 +41,7 @@ class CopiedFiles {
   [[nodiscard]] Status send(const Engine& engine, const std::string& container);
 
  private:
-  void add(const std::string& path, char type, const Owner& owner, const std::string& content,
+  void add(const std::string& path, mode_t type, const Owner& owner, const std::string& content,
            std::int64_t changed = 0);
   [[nodiscard]] Status add_one(const std::filesystem::path& source, const std::string& path);
 

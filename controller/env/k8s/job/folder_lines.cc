@@ -2,14 +2,17 @@
 
 #include "common/byte_text.h"
 #include "common/codec.h"
+#include "os/fd.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
 
+#include <archive.h>
+#include <archive_entry.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <fstream>
@@ -17,9 +20,7 @@
 #include <sstream>
 #include <vector>
 
-// The archive is one zlib stream of blocks. A block is its size in 8 decimal digits, then its bytes. A file
-// is a block with 'x' or '-' and its path, the blocks of its content, and an empty block. So a file that
-// grows while it is read does no harm. A line is
+// The archive is a tar file, compressed with gzip. A line is
 //
 //   @ordeal-folder CHECKSUM_OF_ARCHIVE PIECES INDEX CHECKSUM_OF_PIECE BASE64
 
@@ -31,9 +32,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view kPieceMark = "@ordeal-folder ";
 /// A container runtime splits a line at 16 KiB.
 constexpr std::uint64_t kPieceBytes = 9000;
-constexpr std::size_t kBlockSizeDigits = 8;
 constexpr std::size_t kArchiveBlockBytes = std::size_t{1024} * 1024;
-constexpr std::size_t kZlibBufferBytes = std::size_t{64} * 1024;
 
 /// It covers the numbers too.
 std::uint32_t piece_checksum(std::uint32_t archive, std::uint64_t count, std::uint64_t index,
@@ -41,86 +40,11 @@ std::uint32_t piece_checksum(std::uint32_t archive, std::uint64_t count, std::ui
   return crc32c(bytes, crc32c(fmt::format("{} {} {}", archive, count, index)));
 }
 
-class BlockWriter {
- public:
-  explicit BlockWriter(std::FILE* file) : file_(file) {
-    ORDEAL_CHECK(deflateInit(&stream_, Z_BEST_SPEED) == Z_OK);
-  }
-  BlockWriter(const BlockWriter&) = delete;
-  BlockWriter& operator=(const BlockWriter&) = delete;
-  ~BlockWriter() { deflateEnd(&stream_); }
+using ArchiveHandle = std::unique_ptr<::archive, int (*)(::archive*)>;
 
-  void add(std::string_view block) { write(fmt::format("{:08}{}", block.size(), block), Z_NO_FLUSH); }
-  void finish() { write("", Z_FINISH); }
-
-  std::uint64_t size = 0;
-  std::uint32_t checksum = 0;
-
- private:
-  void write(std::string bytes, int flush) {
-    std::string buffer(kZlibBufferBytes, '\0');
-    stream_.next_in = reinterpret_cast<Bytef*>(bytes.data());
-    stream_.avail_in = static_cast<uInt>(bytes.size());
-    do {
-      stream_.next_out = reinterpret_cast<Bytef*>(buffer.data());
-      stream_.avail_out = static_cast<uInt>(buffer.size());
-      ORDEAL_CHECK(deflate(&stream_, flush) != Z_STREAM_ERROR);
-      const std::string_view packed(buffer.data(), buffer.size() - stream_.avail_out);
-      std::fwrite(packed.data(), 1, packed.size(), file_);  // Ignored: the file keeps its error.
-      size += packed.size();
-      checksum = crc32c(packed, checksum);
-    } while (stream_.avail_out == 0);
-  }
-
-  std::FILE* file_;
-  z_stream stream_{};
-};
-
-class BlockReader {
- public:
-  explicit BlockReader(const std::map<std::uint64_t, std::string>& pieces)
-      : next_(pieces.begin()), end_(pieces.end()) {
-    ORDEAL_CHECK(inflateInit(&stream_) == Z_OK);
-  }
-  BlockReader(const BlockReader&) = delete;
-  BlockReader& operator=(const BlockReader&) = delete;
-  ~BlockReader() { inflateEnd(&stream_); }
-
-  /// None: it is malformed, or cut short.
-  std::optional<std::string> next() {
-    const std::string digits = read(kBlockSizeDigits);
-    if (digits.size() != kBlockSizeDigits || digits.find_first_not_of("0123456789") != std::string::npos)
-      return std::nullopt;
-    const std::size_t size = std::strtoul(digits.c_str(), nullptr, 10);
-    std::string block = read(std::min(size, kArchiveBlockBytes));
-    return block.size() == size ? std::optional(std::move(block)) : std::nullopt;
-  }
-  /// Whether the stream ends here, with the right checksum.
-  bool ends() { return read(1).empty() && status_ == Z_STREAM_END; }
-
- private:
-  std::string read(std::size_t size) {
-    std::string bytes(size, '\0');
-    stream_.next_out = reinterpret_cast<Bytef*>(bytes.data());
-    stream_.avail_out = static_cast<uInt>(size);
-    while (stream_.avail_out > 0 && status_ == Z_OK) {
-      if (stream_.avail_in == 0 && next_ != end_) {
-        input_ = (next_++)->second;
-        stream_.next_in = reinterpret_cast<Bytef*>(input_.data());
-        stream_.avail_in = static_cast<uInt>(input_.size());
-      }
-      status_ = inflate(&stream_, Z_NO_FLUSH);
-    }
-    bytes.resize(size - stream_.avail_out);
-    return bytes;
-  }
-
-  std::map<std::uint64_t, std::string>::const_iterator next_;
-  std::map<std::uint64_t, std::string>::const_iterator end_;
-  std::string input_;
-  z_stream stream_{};
-  int status_ = Z_OK;
-};
+Error pack_error(const fs::path& path, ::archive* writer) {
+  return os::path_error("pack", path, archive_errno(writer));
+}
 
 Result<std::vector<fs::path>> files_to_pack(const fs::path& folder) {
   std::vector<fs::path> files;
@@ -136,20 +60,32 @@ Result<std::vector<fs::path>> files_to_pack(const fs::path& folder) {
   return files;
 }
 
-Status pack_file(const fs::path& folder, const fs::path& file, BlockWriter& writer,
+/// A file that grows meanwhile is packed with the size that it had at first.
+Status pack_file(const fs::path& folder, const fs::path& file, ::archive* writer,
                  const std::function<void()>& on_progress) {
-  std::ifstream in(file, std::ios::binary);
+  std::ifstream in(file, std::ios::binary | std::ios::ate);
   if (!in) return errno == ENOENT ? Status() : os::path_error("read", file, errno);
+  std::streamsize left = in.tellg();
+  in.seekg(0);
   std::error_code gone;
   const bool executable = (fs::status(file, gone).permissions() & fs::perms::owner_exec) != fs::perms::none;
-  writer.add((executable ? "x" : "-") + file.lexically_relative(folder).string());
+  const std::unique_ptr<archive_entry, void (*)(archive_entry*)> header(archive_entry_new(),
+                                                                        archive_entry_free);
+  archive_entry_set_pathname(header.get(), file.lexically_relative(folder).c_str());
+  archive_entry_set_mode(header.get(), S_IFREG | (executable ? 0755 : 0644));
+  archive_entry_set_size(header.get(), left);
+  if (archive_write_header(writer, header.get()) != ARCHIVE_OK) return pack_error(file, writer);
   std::string block(kArchiveBlockBytes, '\0');
   do {
-    in.read(block.data(), static_cast<std::streamsize>(block.size()));
-    writer.add(std::string_view(block).substr(0, static_cast<std::size_t>(in.gcount())));
+    // If the file has shrunk, libarchive would fill it up with zeros.
+    if (!in.read(block.data(), std::min(left, std::ssize(block))))
+      return os::path_error("read", file, in.bad() ? errno : ENODATA);
+    if (archive_write_data(writer, block.data(), static_cast<std::size_t>(in.gcount())) < 0)
+      return pack_error(file, writer);
+    left -= in.gcount();
     if (on_progress) on_progress();
-  } while (in.gcount() > 0);
-  return in.bad() ? os::path_error("read", file, errno) : Status();
+  } while (left > 0);
+  return {};
 }
 
 /// Beside the folder if possible: a container may lack /tmp.
@@ -162,9 +98,24 @@ std::FILE* open_nameless_file(const fs::path& folder) {
 }
 
 bool stays_below(const fs::path& path) {
-  return !path.empty() && path.is_relative() && path.native().find('\0') == std::string::npos &&
+  return !path.empty() && path.is_relative() &&
          std::none_of(path.begin(), path.end(),
                       [](const fs::path& part) { return part.empty() || part == "." || part == ".."; });
+}
+
+/// None: it is not a regular file below the folder, or it is cut short.
+std::optional<FolderFile> unpack_file(::archive* reader, archive_entry* header) {
+  const char* path = archive_entry_pathname(header);
+  if (path == nullptr || !stays_below(path) || archive_entry_filetype(header) != AE_IFREG)
+    return std::nullopt;
+  FolderFile file{path, "", (archive_entry_perm(header) & S_IXUSR) != 0};
+  std::array<char, BUFSIZ> block{};
+  for (;;) {
+    const la_ssize_t size = archive_read_data(reader, block.data(), block.size());
+    if (size < 0) return std::nullopt;
+    if (size == 0) return file;
+    file.content.append(block.data(), static_cast<std::size_t>(size));
+  }
 }
 
 }  // namespace
@@ -176,15 +127,26 @@ Result<PackedFolder> PackedFolder::pack(const fs::path& folder, const std::funct
   if (file == nullptr) return os::path_error("make a temporary file for", folder, errno);
   PackedFolder packed;
   packed.file_.reset(file, [](std::FILE* open) { std::fclose(open); });
-  BlockWriter writer(file);
+  const auto append = [](::archive* writer, void* to, const void* block, std::size_t size) -> la_ssize_t {
+    PackedFolder& target = *static_cast<PackedFolder*>(to);
+    const std::string_view bytes(static_cast<const char*>(block), size);
+    target.size_ += size;
+    target.checksum_ = crc32c(bytes, target.checksum_);
+    const int cause = os::write_all(::fileno(target.file_.get()), bytes);
+    if (cause != 0) archive_set_error(writer, cause, "cannot write");
+    return cause == 0 ? std::ssize(bytes) : -1;
+  };
+  const ArchiveHandle writer(archive_write_new(), archive_write_free);
+  ORDEAL_CHECK(archive_write_set_format_gnutar(writer.get()) == ARCHIVE_OK);
+  ORDEAL_CHECK(archive_write_add_filter_gzip(writer.get()) == ARCHIVE_OK);
+  // Without the time, a folder that is packed again has the same pieces.
+  ORDEAL_CHECK(archive_write_set_options(writer.get(), "compression-level=1,!timestamp") == ARCHIVE_OK);
+  ORDEAL_CHECK(archive_write_set_bytes_in_last_block(writer.get(), 1) == ARCHIVE_OK);
+  ORDEAL_CHECK(archive_write_open(writer.get(), &packed, nullptr, append, nullptr) == ARCHIVE_OK);
   for (const fs::path& path : *files) {
-    if (Status added = pack_file(folder, path, writer, on_progress); !added.ok()) return added.error();
+    if (Status added = pack_file(folder, path, writer.get(), on_progress); !added.ok()) return added.error();
   }
-  writer.add("");
-  writer.finish();
-  if (std::fflush(file) != 0 || std::ferror(file) != 0) return os::path_error("pack", folder, errno);
-  packed.size_ = writer.size;
-  packed.checksum_ = writer.checksum;
+  if (archive_write_close(writer.get()) != ARCHIVE_OK) return pack_error(folder, writer.get());
   return packed;
 }
 
@@ -235,17 +197,26 @@ Status FolderReceiver::unpack(const std::function<Status(const FolderFile& file)
                              : fmt::format("the pod's log holds only {} of the {} pieces of its results",
                                            pieces_.size(), count_)};
   const Error malformed{ErrorCode::kCorruption, "the results in the pod's log are malformed"};
-  BlockReader reader(pieces_);
+  auto rest = std::pair(pieces_.begin(), pieces_.end());
+  const auto next_piece = [](::archive* /*reader*/, void* from, const void** block) -> la_ssize_t {
+    auto& [next, end] = *static_cast<decltype(rest)*>(from);
+    if (next == end) return 0;
+    const std::string& piece = (next++)->second;
+    *block = piece.data();
+    return std::ssize(piece);
+  };
+  const ArchiveHandle reader(archive_read_new(), archive_read_free);
+  archive_read_support_filter_gzip(reader.get());
+  archive_read_support_format_tar(reader.get());
+  if (archive_read_open(reader.get(), &rest, nullptr, next_piece, nullptr) != ARCHIVE_OK) return malformed;
   for (;;) {
-    const std::optional<std::string> head = reader.next();
-    if (!head) return malformed;
-    if (head->empty()) return reader.ends() ? Status() : malformed;
-    FolderFile file{head->substr(1), "", head->front() == 'x'};
-    if (!stays_below(file.path)) return malformed;
-    std::optional<std::string> block = reader.next();
-    for (; block && !block->empty(); block = reader.next()) file.content += *block;
-    if (!block) return malformed;
-    if (Status taken = on_file(file); !taken.ok()) return taken;
+    archive_entry* header = nullptr;
+    const int state = archive_read_next_header(reader.get(), &header);
+    if (state == ARCHIVE_EOF) return {};
+    const std::optional<FolderFile> file =
+        state == ARCHIVE_OK ? unpack_file(reader.get(), header) : std::nullopt;
+    if (!file) return malformed;
+    if (Status taken = on_file(*file); !taken.ok()) return taken;
   }
 }
 

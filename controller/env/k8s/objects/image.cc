@@ -39,12 +39,11 @@ Result<std::string> make_image_archive(const std::string& tag, const docker::Ima
       R"("Labels":{{"org.opencontainers.image.version":"{}","org.opencontainers.image.revision":"{}"}}}}}})",
       kArchitecture, os::sha256_digest(*layer), docker::kProgramFolder, os::version(), os::commit());
   docker::Archive archive;
-  Status done = archive.add_file(
-      "manifest.json", fmt::format(R"([{{"Config":"config.json","RepoTags":[{}],"Layers":["layer.tar"]}}])",
-                                   json::serialize(json::value(tag))));
-  if (done.ok()) done = archive.add_file("config.json", config);
-  if (done.ok()) done = archive.add_file("layer.tar", *layer);
-  if (!done.ok()) return done.error();
+  archive.add_file("manifest.json",
+                   fmt::format(R"([{{"Config":"config.json","RepoTags":[{}],"Layers":["layer.tar"]}}])",
+                               json::serialize(json::value(tag))));
+  archive.add_file("config.json", config);
+  archive.add_file("layer.tar", *layer);
   return std::move(archive).finish();
 }
 

@@ -6,12 +6,11 @@
 #include "common/codec.h"
 #include "common/prng.h"
 #include "controller/env/k8s/job/store_transfer.h"
+#include "os/process.h"
 #include "tests/controller/env/k8s/answering_server.h"
 #include "tests/support/program.h"
 
 #include <gmock/gmock.h>
-
-#include <zlib.h>
 
 #include <atomic>
 #include <mutex>
@@ -59,6 +58,7 @@ TEST(FolderLines, ArriveInAnyOrderAmongOtherOutput) {
   const test::TemporaryDirectory folder;
   const FileContents files = {{"a/b c/empty", ""},
                               {"a/.hidden\nname", "x"},
+                              {std::string(200, 'n') + "/\xc3\xbc\xff", "y"},
                               {"noise", incompressible(100'000, 1)},
                               {"one block", std::string(1 << 20, 'a')},
                               {"three blocks", std::string((2 << 20) + 1, 'b')}};
@@ -127,21 +127,50 @@ TEST(FolderLines, OfTwoArchivesAreNotMixed) {
   EXPECT_EQ(receiver.received(), 1U);
 }
 
+/// Whether the receiver takes what `tar` makes of these arguments, after `cut` bytes are taken off its end.
+bool unpacks(const test::TemporaryDirectory& folder, const std::vector<std::string>& arguments,
+             std::size_t cut = 0) {
+  std::vector<std::string> command = {"tar", "-C", folder.path(), "-Pczf", folder.path() + "/packed"};
+  command.insert(command.end(), arguments.begin(), arguments.end());
+  EXPECT_EQ(os::run_command(command).value().exit_code, 0);
+  std::string packed = test::read_file(folder.path() + "/packed");
+  packed.resize(packed.size() - cut);
+  FolderReceiver receiver;
+  receiver.take(
+      fmt::format("@ordeal-folder 7 1 0 {} {}", crc32c(packed, crc32c("7 1 0")), to_base64(packed)));
+  EXPECT_TRUE(receiver.complete());
+  return receiver.unpack([](const FolderFile&) { return Status(); }).ok();
+}
+
 TEST(FolderLines, CannotNameAFileOutsideTheFolder) {
-  for (const std::string path : {"fine", "../up", "/root", "a/../../up", "", "a/"}) {
-    const std::string blocks = fmt::format("{:08}-{}{:08}{:08}", path.size() + 1, path, 0, 0);
-    std::string packed(200, '\0');
-    uLongf size = packed.size();
-    ASSERT_EQ(compress(reinterpret_cast<Bytef*>(packed.data()), &size,
-                       reinterpret_cast<const Bytef*>(blocks.data()), blocks.size()),
-              Z_OK);
-    packed.resize(size);
-    FolderReceiver receiver;
-    receiver.take(
-        fmt::format("@ordeal-folder 7 1 0 {} {}", crc32c(packed, crc32c("7 1 0")), to_base64(packed)));
-    ASSERT_TRUE(receiver.complete());
-    EXPECT_EQ(receiver.unpack([](const FolderFile&) { return Status(); }).ok(), path == "fine") << path;
-  }
+  const test::TemporaryDirectory folder;
+  write_files(folder, {{"file", "text"}});
+  for (const std::string path : {"fine", "../up", "/root", "a/../../up", "", "a/"})
+    EXPECT_EQ(unpacks(folder, {"--transform=s,file," + path + ",", "file"}), path == "fine") << path;
+}
+
+TEST(FolderLines, HoldOnlyWholeRegularFiles) {
+  const test::TemporaryDirectory folder;
+  write_files(folder, {{"file", incompressible(3'000, 4)}});
+  fs::create_symlink("file", folder.path() + "/link");
+  fs::create_hard_link(folder.path() + "/file", folder.path() + "/hard");
+  EXPECT_TRUE(unpacks(folder, {"file"}));
+  EXPECT_FALSE(unpacks(folder, {"file"}, 1'000));
+  EXPECT_FALSE(unpacks(folder, {"link"}));
+  EXPECT_FALSE(unpacks(folder, {"file", "hard"}));
+}
+
+TEST(FolderLines, HoldAFileThatGrowsAsItWasAndRefuseOneThatShrinks) {
+  const test::TemporaryDirectory folder;
+  const std::string text(3 << 20, 'a');
+  const std::string file = folder.write("log", text);
+  FolderReceiver receiver;
+  const auto grown =
+      PackedFolder::pack(folder.path(), [&] { fs::resize_file(file, fs::file_size(file) + 1); });
+  ASSERT_TRUE(
+      grown.value().print(0, grown->pieces(), [&](const std::string& line) { receiver.take(line); }).ok());
+  EXPECT_TRUE(contents_of(receiver).at("log") == text);
+  EXPECT_FALSE(PackedFolder::pack(folder.path(), [&] { fs::resize_file(file, 1); }).ok());
 }
 
 /// A sender, its log and its ConfigMaps. `loses` says which lines of the log nobody gets to see.
