@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(ordeal VERSION 0.5.0 LANGUAGES C CXX DESCRIPTION "A chaos-and-consensus testbed")
+project(ordeal VERSION 0.6.0 LANGUAGES C CXX DESCRIPTION "A chaos-and-consensus testbed")
 
 # A project that has this one as a folder, by FetchContent or add_subdirectory, wants the checkers' library.
 if(PROJECT_IS_TOP_LEVEL)

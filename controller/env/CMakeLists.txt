@@ -40,7 +40,7 @@ ordeal_library(env_k8s
           k8s/objects/leftovers.h k8s/objects/manifests.h k8s/objects/obstacles.h k8s/objects/pod_settings.h
           k8s/objects/secret_sources.h k8s/place.h k8s/preflight/briefing.h k8s/preflight/network_policy.h
           k8s/preflight/run_traffic.h k8s/settings.h k8s/cluster/change_log.h k8s/cluster/service_load.h
-          k8s/api/pod_exec.h
+          k8s/api/pod_exec.h k8s/objects/build_check.h
   SOURCES k8s/api/access.cc k8s/api/api.cc k8s/copy/application_copy.cc k8s/copy/application_pods.cc
           k8s/attach/attached.cc k8s/objects/bundle.cc k8s/objects/image.cc k8s/job/job.cc k8s/objects/leftovers.cc
           k8s/api/log_stream.cc k8s/objects/manifests.cc k8s/place.cc k8s/cluster/pod_cluster.cc k8s/api/pods.cc
@@ -53,7 +53,7 @@ ordeal_library(env_k8s
           k8s/attach/target_pods.cc k8s/cluster/change.cc k8s/cluster/change_injector.cc k8s/copy/copy_gate.cc
           k8s/copy/copy_objects.cc k8s/copy/installer.cc k8s/cluster/pod_release.cc k8s/cluster/service_entry.cc
           k8s/api/workloads.cc k8s/cluster/change_log.cc k8s/cluster/change_setup.cc k8s/cluster/service_load.cc
-          k8s/api/pod_exec.cc
+          k8s/api/pod_exec.cc k8s/objects/build_check.cc
   DEPS ordeal::env_core
   PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ordeal_libarchive)
 

@@ -231,6 +231,7 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
   if (!os::object_at(root, "").contains("capabilities"))
     return invalid_argument("the agent's capabilities do not match docs/internals/agent-api.md");
   FaultSupport support;
+  support.build = os::text_at(root, "/build");
   if (!os::part_at(root, "/faults").is_object()) {
     for (const char* kind : {"partition", "kill", "pause"}) support.kinds[kind].available = true;
     return support;

@@ -12,6 +12,7 @@
 #include "nemesis/agent/request_resets.h"
 #include "nemesis/agent/target_faults.h"
 #include "nemesis/shim/find_library.h"
+#include "os/version.h"
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
@@ -251,6 +252,7 @@ std::string capabilities_body(const Capabilities& capabilities, const Mechanisms
   for (const FaultKind& kind : traced_kinds(!options.disk_image.empty(), capabilities.file_calls()))
     traced[kind.name] = to_json(kind);
   boost::json::object body{{"version", 1},
+                           {"build", os::version_and_commit()},
                            {"capabilities", to_json(capabilities)},
                            {"faults", std::move(faults)},
                            {"traced_faults", std::move(traced)}};

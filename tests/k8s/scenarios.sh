@@ -306,6 +306,28 @@ wrong_image() {
   eventually nothing_left
 }
 
+# The programs of the other build are ours with one digit of their version changed.
+other_build() {
+  local version program controller_at
+  mkdir other && cp -r "${ordeal%/*}" other/bin && ln -s "${ordeal%/bin/*}"/{lib,share} other/
+  version=$("$ordeal" --version | cut -d ' ' -f 2)
+  for program in ordeal ordeal-agent; do LC_ALL=C sed -i "s/${version//./\\.}/9${version:1}/g" other/bin/$program; done
+  local image=k8s-lab.local/ordeal:other
+  other/bin/ordeal image --tag $image --output other.tar
+  load_image other.tar
+  start_etcd
+  each_fault
+  refused() {
+    run 254 --plan plan.yaml "$@"
+    says "the image $image has .*Pack a new image with .ordeal image --tag k8s-lab.local/ordeal:$version"
+    if grep -q 'injected' said; then return 1; fi
+  }
+  for controller_at in auto here job; do refused --env k8s --controller $controller_at; done
+  refused "${etcd[@]}"
+  [[ ! $(k get pods -o jsonpath='{..ephemeralContainers}') ]]
+  eventually nothing_left
+}
+
 # A run that is ended while its agents start is in nobody's way. Of two that begin together, one gets the pods.
 rivals() {
   local first codes=0

@@ -4,6 +4,7 @@
 #include "controller/campaign/guest/init.h"
 #include "controller/env/docker/own_container.h"
 #include "controller/env/k8s/api/pod_exec.h"
+#include "controller/env/k8s/objects/build_check.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/systems/commands/command_client.h"
 #include "controller/systems/holder_process.h"
@@ -28,6 +29,7 @@
 #include <cstdio>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace ordeal::cli {
@@ -42,8 +44,9 @@ void add_learn_command(CLI::App& app, std::function<int()>& chosen) {
   command.callback([options, &chosen] { chosen = [options] { return learn_command(*options); }; });
 }
 
-int run_program(int argc, char** argv) {
-  // Only a run starts these, so the help does not list them.
+/// Only a run starts these commands, so the help does not list them. Gives no exit code for any other
+/// command.
+std::optional<int> run_hidden_command(int argc, char** argv) {
   if (argc == 2 && std::string(argv[1]) == env::kHolderCommand)
     return exit_with("holder", env::run_holder(fileno(stdin)), Stage::kRun);
   if (argc >= 2 && std::string(argv[1]) == http_system::kCommand)
@@ -55,6 +58,8 @@ int run_program(int argc, char** argv) {
   if (argc == 2 && std::string(argv[1]) == campaign::kGuestCommand)
     return exit_with(campaign::kGuestCommand, campaign::be_guest_init(), Stage::kRun);
   if (argc == 2 && std::string(argv[1]) == env::k8s::kJobStoreCommand) return job_store_command();
+  if (argc == 3 && std::string(argv[1]) == env::k8s::kBuildCommand)
+    return std::string(argv[2]) == os::version_and_commit() ? kExitValid : kExitArguments;
   if (argc > 1 && std::string(argv[1]) == env::k8s::kPodExecCommand) {
     const Result<int> code = env::k8s::run_pod_exec({argv + 2, argv + argc});
     return code.ok() ? *code : exit_with(env::k8s::kPodExecCommand, code.error(), Stage::kNoRun);
@@ -64,6 +69,11 @@ int run_program(int argc, char** argv) {
     const Result<int> code = shards::shard_pod_command({argv + 2, argv + argc}, printer);
     return code.ok() ? *code : exit_with(shards::kShardPodCommand, code.error(), Stage::kRun);
   }
+  return std::nullopt;
+}
+
+int run_program(int argc, char** argv) {
+  if (const std::optional<int> code = run_hidden_command(argc, argv)) return *code;
   CLI::App app(
       "Test a distributed system by injecting faults and checking its history for consistency violations.",
       "ordeal");

@@ -14,6 +14,7 @@
 #include "controller/env/k8s/cluster/started.h"
 #include "controller/env/k8s/copy/application_copy.h"
 #include "controller/env/k8s/copy/copy_namespace.h"
+#include "controller/env/k8s/objects/build_check.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/k8s/objects/obstacles.h"
 #include "controller/env/k8s/objects/pod_settings.h"
@@ -161,13 +162,10 @@ Result<bool> scout_is_out_of_reach(Api& api, const Settings& settings, std::stri
   const Status runs = watch.wait_until(kPodStartLimit, [&]() -> Status {
     if (Status clear = obstacles.look(watch); !clear.ok()) return clear;
     const Pod pod = watch.pod(name);
-    const Status pulled = pod.check_image(kAgentContainer);
-    if (pulled.ok() && !pod.container(kAgentContainer).ended_id.empty())
-      return invalid_argument(fmt::format(
-          "{}, on machine {}. Check that --image contains Ordeal's programs for that machine's architecture",
-          pod.hindrance(kAgentContainer), pod.machine));
-    if (pulled.ok() && pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kAgentContainer)};
-    return !pulled.ok() || pod.runs(kAgentContainer) ? pulled : not_yet(pod.hindrance(kAgentContainer));
+    if (Status usable = check_build_of(pod, settings.image); !usable.ok()) return usable;
+    if (Status pulled = pod.check_image(kAgentContainer); !pulled.ok()) return pulled;
+    if (pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kAgentContainer)};
+    return pod.runs(kAgentContainer) ? Status() : not_yet(pod.hindrance(kAgentContainer));
   });
   const bool reached = runs.ok() && can_reach(watch.pod(name).ipv4);
   const Status removed = api.remove("pods/" + name);

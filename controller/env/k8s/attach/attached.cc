@@ -88,7 +88,7 @@ class AttachedSet final : public PodCluster {
     });
     Status ready = changes_ ? follow_services(settings_) : Status();
     if (ready.ok() && has_agents_) ready = claim();
-    if (ready.ok()) ready = meet_agents();
+    if (ready.ok()) ready = meet_agents(settings_.image);
     return ready.ok() && has_extra_agents() ? meet_extra_agents() : ready;
   }
 

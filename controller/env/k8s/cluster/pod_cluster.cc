@@ -8,6 +8,7 @@
 #include "controller/env/fault_support.h"
 #include "controller/env/k8s/cluster/change_injector.h"
 #include "controller/env/k8s/cluster/fault_events.h"
+#include "controller/env/k8s/objects/build_check.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/replica_end.h"
 #include "os/clocks.h"
@@ -135,7 +136,7 @@ void PodCluster::greet_agents() const {
   static_cast<void>(fetch_now(std::move(requests)));  // Ignored: tell_agents reports those that are silent.
 }
 
-Status PodCluster::meet_agents() {
+Status PodCluster::meet_agents(const std::string& image) {
   MonotonicTime greeted = os::monotonic_now();
   Status met = watch_->wait_until(kPodStartLimit, [&]() -> Status {
     if (has_agents() && os::monotonic_now() - greeted > seconds(10)) {
@@ -149,23 +150,24 @@ Status PodCluster::meet_agents() {
       if (found.ok()) continue;
       if (found.error().code != ErrorCode::kUnavailable) return found;
       if (!pod_of(member).container(member.agent).ended_id.empty())
-        return Error{
-            ErrorCode::kInternal,
-            fmt::format("the agent in {} has exited. Check that --image contains this version of Ordeal. {}",
-                        member.pod, log_end(member, "agent"))};
+        return Error{ErrorCode::kInternal,
+                     fmt::format("the agent in {} has exited. If the image is of another build, pack a new "
+                                 "one with `ordeal image`. {}",
+                                 member.pod, log_end(member, "agent"))};
       all = std::move(found);
     }
     return all;
   });
   if (met.ok()) met = learn_zones();
   if (!has_agents()) return met;
-  if (met.ok()) met = tell_agents("PUT", "/peers", peers_body(endpoints_));
-  return met.ok() ? check_agents() : met;
+  // Every build answers this, and the next request may already be one that another build misreads.
+  if (met.ok()) met = tell_agents("GET", "/capabilities", "");
+  if (met.ok()) met = check_agents(image);
+  return met.ok() ? tell_agents("PUT", "/peers", peers_body(endpoints_)) : met;
 }
 
 /// Each machine of a cluster has its own kernel, so only the agents know what can be done.
-Status PodCluster::check_agents() const {
-  if (options_.plan == nullptr) return {};
+Status PodCluster::check_agents(const std::string& image) const {
   std::vector<HttpRequest> requests;
   requests.reserve(endpoints_.size());
   for (const Endpoint& endpoint : endpoints_)
@@ -174,6 +176,8 @@ Status PodCluster::check_agents() const {
   for (std::size_t i = 0; i < answers.size(); ++i) {
     auto support = parse_fault_support(answers[i].body);
     if (!support.ok()) return answer_error(answers[i], members_[i].node);
+    if (Status same = check_build(support->build, image); !same.ok()) return same;
+    if (options_.plan == nullptr) continue;
     support->leave_to_platform();
     support->runs_commands = true;  // They need no agent either.
     if (const auto problem = support->find_problem(*options_.plan))

@@ -116,7 +116,7 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   /// kInvalidArgument: the plan targets a zone, but none is known.
   [[nodiscard]] Status learn_zones();
   /// Until all agents run, know each other, and have said that they can do what the plan has.
-  [[nodiscard]] Status meet_agents();
+  [[nodiscard]] Status meet_agents(const std::string& image);
   /// Repeats a request to each agent until it says 200.
   [[nodiscard]] Status tell_agents(const std::string& method, const std::string& path,
                                    const std::string& body = {});
@@ -163,7 +163,7 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
 
  private:
   [[nodiscard]] Status find_agent(Member& member);
-  [[nodiscard]] Status check_agents() const;
+  [[nodiscard]] Status check_agents(const std::string& image) const;
   void greet_agents() const;
   void note_search(Member& member);
   void note_end(Member& member, const Pod& pod, const std::string& container, std::string& known_end);

@@ -5,6 +5,7 @@
 #include "controller/env/addresses.h"
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/cluster/service_entry.h"
+#include "controller/env/k8s/objects/build_check.h"
 #include "controller/env/k8s/objects/image.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/k8s/objects/obstacles.h"
@@ -64,6 +65,7 @@ std::string load_pod_manifest(const std::string& run, const Settings& settings,
   pod["spec"] = json::parse(R"({"restartPolicy": "Never", "terminationGracePeriodSeconds": 0,
                                 "automountServiceAccountToken": false, "enableServiceLinks": false})");
   list_in(pod["spec"].as_object(), "containers").push_back(std::move(container));
+  add_build_check(pod["spec"].as_object(), settings.image);
   apply_pod_settings(settings.pods, pod);
   return json::serialize(pod);
 }
@@ -124,10 +126,8 @@ Status ServiceLoad::start_pod(Api& api, const Settings& settings, std::vector<st
   PodWatch watch(api, run_selector(run_));
   Status up = watch.wait_until(kLoadStartLimit, [&]() -> Status {
     const Pod pod = watch.pod(run_);
-    if (Status pulled = pod.check_image(kLoadContainer); !pulled.ok()) return pulled;
-    if (pod.failed)
-      return invalid_argument(pod.hindrance(kLoadContainer) +
-                              ". Check that --image has this version of Ordeal");
+    if (Status usable = check_build_of(pod, settings.image); !usable.ok()) return usable;
+    if (pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kLoadContainer)};
     return pod.runs(kLoadContainer) ? Status() : not_yet(pod.hindrance(kLoadContainer));
   });
   if (!up.ok()) return up;

@@ -44,7 +44,7 @@ class StartedCluster final : public SupervisedPods {
   Status set_up() {
     Status done = borrowed_ ? borrow() : create();
     if (done.ok()) done = await_pods();
-    if (done.ok()) done = meet_agents();
+    if (done.ok()) done = meet_agents(settings_.image);
     if (done.ok()) done = watch_->wait_until(kPodStartLimit, [this] { return check_nodes_run(); });
     if (done.ok()) done = tell_agents("POST", "/ready");
     return done.ok() ? wait_until_serving() : done;

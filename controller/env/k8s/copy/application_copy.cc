@@ -83,7 +83,7 @@ class ApplicationCopy final : public SupervisedPods {
     if (done.ok()) done = await_application();
     if (done.ok()) done = prepare_upgrades(objects);
     if (done.ok()) done = follow_services(settings_);
-    return done.ok() ? meet_agents() : done;
+    return done.ok() ? meet_agents(settings_.image) : done;
   }
 
   [[nodiscard]] bool is_copy() const override { return true; }

@@ -79,7 +79,8 @@ Result<RemoteRuns> hand_to_job(const Access& access, const Settings& settings, c
   }
   Result<bool> needed = needs_job(settings, attach);
   // A copy needs no pod in this namespace, so the one that asks may be refused. It may still be in reach.
-  if (!needed.ok() && runs.application != nullptr && interrupts() == 0) needed = false;
+  const bool is_unanswered = !needed.ok() && needed.error().code != ErrorCode::kInvalidArgument;
+  if (is_unanswered && runs.application != nullptr && interrupts() == 0) needed = false;
   if (!needed.ok()) return needed.error();
   if (!*needed) {
     if (Status ready = prepare_here(api, settings, attach, sources, runs.dry_run); !ready.ok())

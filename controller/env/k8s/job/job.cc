@@ -9,6 +9,7 @@
 #include "controller/env/k8s/attach/target_pods.h"
 #include "controller/env/k8s/copy/copy_namespace.h"
 #include "controller/env/k8s/job/store_transfer.h"
+#include "controller/env/k8s/objects/build_check.h"
 #include "controller/env/k8s/objects/image.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/k8s/objects/obstacles.h"
@@ -109,12 +110,12 @@ Result<Pod> await_job(Api& api, PodWatch& watch, const std::string& name, const 
   const Status status = watch.wait_until(limit, [&]() -> Status {
     if (!watch.pods().empty()) pod = watch.pods().begin()->second;
     if (Status clear = obstacles.look(watch); !clear.ok()) return clear;
+    if (Status usable = check_build_of(pod, options.settings.image); !usable.ok()) return usable;
     for (const char* container : {kInstallContainer, kControllerContainer, kStoreContainer}) {
       if (Status pulled = pod.check_image(container); !pulled.ok()) return pulled;
     }
     if (!pod.container(kStoreContainer).ended_id.empty())
-      return invalid_argument(pod.hindrance(kStoreContainer) +
-                              ". Check that --image contains this version of Ordeal");
+      return Error{ErrorCode::kInternal, pod.hindrance(kStoreContainer)};
     if (pod.failed) return Error{ErrorCode::kInternal, pod.hindrance(kInstallContainer)};
     if (!pod.runs(kStoreContainer)) return not_yet(pod.hindrance(kStoreContainer));
     return pod.container(kControllerContainer).id.empty() ? not_yet(pod.hindrance(kControllerContainer))

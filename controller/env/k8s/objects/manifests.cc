@@ -4,6 +4,7 @@
 #include "controller/env/container/run_owner.h"
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/job/shard_job.h"
+#include "controller/env/k8s/objects/build_check.h"
 #include "controller/env/k8s/objects/pod_settings.h"
 #include "os/sha256.h"
 
@@ -202,6 +203,7 @@ std::string scout_manifest(const std::string& run, const Settings& settings, std
                        {"terminationGracePeriodSeconds", 0},
                        {"automountServiceAccountToken", false},
                        {"containers", list_of(container)}};
+  add_build_check(spec, settings.image);
   const json::value model = read_json(like);
   for (const std::string field : {"nodeName", "tolerations", "imagePullSecrets", "serviceAccountName"}) {
     if (const json::value& value = part_at(model, "/spec/" + field); !value.is_null()) spec[field] = value;
@@ -272,6 +274,7 @@ std::string job_manifest(const Owner& owner, const Settings& settings, Duration 
                       {"terminationGracePeriodSeconds", 90},  // to heal, and to remove what it has made
                       {"containers", containers}};
   if (foreign) pod["initContainers"] = list_of(install_container(settings.image));
+  add_build_check(pod, settings.image);
   const json::object spec = {{"backoffLimit", 0},
                              {"activeDeadlineSeconds", limit.ms() / 1000},
                              {"template", pod_template(owner.name, kStorePort, pod)}};
