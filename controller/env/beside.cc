@@ -168,8 +168,7 @@ Status begin_tracking_writes(const Cluster& cluster) {
 Status make_data_durable(const Cluster& cluster) {
   const std::vector<HttpAnswer> answers = fetch_now(to_each_agent(cluster, "POST", "/sync"));
   for (std::size_t i = 0; i < answers.size(); ++i) {
-    // The agent in an older image lacks the route.
-    if (!answers[i].answered || (answers[i].status != 200 && answers[i].status != 404))
+    if (!answers[i].answered || answers[i].status != 200)
       return answer_error(answers[i], cluster.endpoints()[i].node);
   }
   return {};

@@ -209,8 +209,7 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
     return PlanProblem{
         path + ".fault",
         fmt::format("is {}, which cannot be done here: {}", kind_and_remote(request),
-                    kind != kinds.end() ? kind->second.detail
-                                        : "the agents are too old. Use this version of ordeal-agent")};
+                    kind != kinds.end() ? kind->second.detail : "this environment does not support it")};
   }
   Plan fitted = plan;
   leave_out_impossible(fitted);
@@ -232,10 +231,6 @@ Result<FaultSupport> parse_fault_support(std::string_view body) {
     return invalid_argument("the agent's capabilities do not match docs/internals/agent-api.md");
   FaultSupport support;
   support.build = os::text_at(root, "/build");
-  if (!os::part_at(root, "/faults").is_object()) {
-    for (const char* kind : {"partition", "kill", "pause"}) support.kinds[kind].available = true;
-    return support;
-  }
   for (const auto& kind : os::object_at(root, "/faults")) {
     if (kind.value().is_object()) support.kinds[std::string(kind.key())] = read_kind(kind.value());
   }

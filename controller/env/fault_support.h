@@ -27,8 +27,7 @@ struct FaultSupport {
   /// Whether the targets `machine` and `zone` work.
   Status places = Error{ErrorCode::kUnsupported, "only pods have one. Name the nodes instead"};
   /// Whether the agents can listen to the nodes' file calls.
-  Status file_calls = Error{ErrorCode::kUnsupported,
-                            "it works only on nodes that Ordeal starts, with agents of this version"};
+  Status file_calls = Error{ErrorCode::kUnsupported, "it works only on nodes that Ordeal starts"};
   /// Whether the agents may and can use tc.
   Status netem = Error{ErrorCode::kUnsupported, "it works only with --env local or --env vm"};
 
@@ -52,8 +51,7 @@ struct FaultSupport {
   [[nodiscard]] std::optional<PlanProblem> find_problem(const Plan& plan) const;
 };
 
-/// The body of GET /capabilities, or what `ordeal-agent --capabilities` prints. An agent that lists no faults
-/// is older than the list: it can cut, kill and pause.
+/// The body of GET /capabilities, or what `ordeal-agent --capabilities` prints.
 [[nodiscard]] Result<FaultSupport> parse_fault_support(std::string_view body);
 
 /// Asks the agent beside this program what it could do on this machine. Requires: no other thread.

@@ -11,7 +11,6 @@
 #include <array>
 #include <charconv>
 #include <csignal>
-#include <cstdio>
 #include <fstream>
 #include <string_view>
 
@@ -93,19 +92,6 @@ std::optional<supervisor::ProgramEnd> read_end_record(std::string_view line) {
                                 os::flag_at(record, "/restarted"),
                                 os::flag_at(record, "/out_of_memory"),
                                 os::flag_at(record, "/with_container")};
-}
-
-std::optional<supervisor::ProgramEnd> read_end_of_any_release(const std::string& line) {
-  if (const auto recorded = read_end_record(line)) return recorded;
-  const std::string_view prefix = is_supervisor_line(line) ? supervisor::kLogPrefix : "Z info ";
-  const std::size_t at = line.find(prefix);
-  if (at == std::string::npos) return std::nullopt;
-  const char* words = line.c_str() + at + prefix.size();
-  supervisor::ProgramEnd end{.finished = line.ends_with(supervisor::kUnasked)};
-  end.restarted = at == 0 && std::sscanf(words, "restarted after exit code %3d", &end.exit_code) == 1;
-  const bool ended = std::sscanf(words, "replica %*d ended with signal %3d", &end.signal) == 1 ||
-                     std::sscanf(words, "replica %*d ended with exit code %3d", &end.exit_code) == 1;
-  return ended || end.restarted ? std::optional(end) : std::nullopt;
 }
 
 std::optional<NodeDeath> replica_death(NodeId node, const std::optional<supervisor::ProgramEnd>& end,

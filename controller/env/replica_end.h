@@ -30,8 +30,6 @@ void kill_replica(const std::string& pid_file);
 
 /// The record in a line of the supervisor's standard error, if it has one.
 [[nodiscard]] std::optional<supervisor::ProgramEnd> read_end_record(std::string_view line);
-/// The same for a pod, whose --image may be of a release that printed only a sentence.
-[[nodiscard]] std::optional<supervisor::ProgramEnd> read_end_of_any_release(const std::string& line);
 /// As find_replica_end, from such a record. Nothing without one, or if the program was restarted.
 [[nodiscard]] std::optional<NodeDeath> replica_death(NodeId node,
                                                      const std::optional<supervisor::ProgramEnd>& end,

@@ -119,7 +119,7 @@ std::string load_and_client_parts(const LoadPlan& load, const ClientPlan& client
       print_duration(client.attempt_timeout), client.retry, client.sticky, client.tokens);
 }
 
-/// Only the keys that are used, so that earlier versions can read a plan without policies.
+/// Only the keys that are used, because a policy is off unless its key is there.
 std::string policy_part(const ClientPolicy& policy) {
   std::string out;
   if (policy.attempts) out += fmt::format("  attempts: {}\n", *policy.attempts);

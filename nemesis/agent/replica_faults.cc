@@ -17,8 +17,7 @@ constexpr std::string_view kKill = "kill";
 constexpr std::string_view kPower = "power";
 constexpr std::string_view kPause = "pause";
 constexpr std::string_view kCpu = "cpu";
-constexpr const char* kShare = "share_percent";
-constexpr const char* kFineShare = "share_ppm";
+constexpr const char* kShare = "share_ppm";
 constexpr const char* kClean = "clean";
 constexpr const char* kDropsFailedSyncs = "drops_failed_syncs";
 constexpr const char* kShape = "shape";
@@ -69,7 +68,7 @@ std::uint32_t least_share(const std::vector<WantedFault>& faults) {
   std::int64_t least = 0;
   for (const WantedFault& fault : faults) {
     if (fault.body.kind != kCpu) continue;
-    const std::int64_t share = fault.number_or(kFineShare, fault.number_or(kShare, 0) * 10'000);
+    const std::int64_t share = fault.number_or(kShare, 0);
     least = least == 0 ? share : std::min(least, share);
   }
   return static_cast<std::uint32_t>(least);
@@ -136,8 +135,7 @@ boost::json::object ReplicaFaults::read(std::string_view kind, JsonObject& body)
   }
   if (kind == kPower) return read_power(body);
   if (kind != kCpu) return {};
-  if (body.has(kFineShare)) return {{kFineShare, body.integer(kFineShare, 1000, 1'000'000)}};
-  return {{kShare, body.integer(kShare, 1, 100)}};
+  return {{kShare, body.integer(kShare, 1000, 1'000'000)}};
 }
 
 Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFault>& others) const {

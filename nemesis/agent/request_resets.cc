@@ -15,8 +15,7 @@ namespace ordeal::agent {
 namespace {
 
 constexpr const char* kResetChain = "ORDEAL_REQUESTS";
-constexpr const char* kResetShare = "share_percent";
-constexpr const char* kFineResetShare = "share_ppm";
+constexpr const char* kResetShare = "share_ppm";
 constexpr std::string_view kCarriesData = "--tcp-flags PSH PSH";
 constexpr std::array kHealthRequests = {"GET /health", "GET /livez", "GET /readyz", "GET /v1/status"};
 
@@ -34,8 +33,7 @@ void RequestResets::Counts::add(const ListedChain& chain) {
 }
 
 boost::json::object RequestResets::read(std::string_view, JsonObject& body) const {
-  if (body.has(kFineResetShare)) return {{kFineResetShare, body.integer(kFineResetShare, 1, 1'000'000)}};
-  return {{kResetShare, body.integer(kResetShare, 1, 100)}};
+  return {{kResetShare, body.integer(kResetShare, 1, 1'000'000)}};
 }
 
 std::vector<std::string> RequestResets::request_matches() const {
@@ -63,9 +61,7 @@ std::vector<std::string> RequestResets::rules(Family family, MonotonicTime deadl
   const std::string expiry = expiry_match(stop_second(deadline, os::now()));
   for (const std::string& match : request_matches()) {
     for (const WantedFault& fault : wanted_) {
-      const auto& given = *fault.body.members.begin();
-      const double share =
-          static_cast<double>(given.value().get_int64()) / (given.key() == kResetShare ? 1e2 : 1e6);
+      const double share = static_cast<double>(fault.number_or(kResetShare, 0)) / 1e6;
       texts.push_back(
           fmt::format("{}{} -m statistic --mode random --probability {} -j REJECT --reject-with tcp-reset",
                       match, expiry, share));

@@ -34,10 +34,8 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
     if (option->get_items_expected_max() == 0) continue;
     const std::string type = option->get_type_name();
     if (type.starts_with("UINT") || type.starts_with("INT")) option->transform(as_decimal);
-    // An unset variable in a CI job must not select the default, and so test something else. An empty
-    // --format is harmless: the format is then detected.
-    if (gives_verdict && !option->check_lname("format"))
-      option->check([](const std::string& text) { return text.empty() ? "is empty" : ""; });
+    // An unset variable in a CI job must not select the default, and so test something else.
+    if (gives_verdict) option->check([](const std::string& text) { return text.empty() ? "is empty" : ""; });
   }
   const std::vector<CLI::App*> inner = command.get_subcommands([](CLI::App*) { return true; });
   for (CLI::App* one : inner) finish_command(*one, gives_verdict, results);

@@ -4,7 +4,6 @@
 #include "tools/search/fault_roles.h"
 
 #include <algorithm>
-#include <span>
 #include <utility>
 
 namespace ordeal::search {
@@ -45,10 +44,7 @@ class Shrinker {
   }
 
   Shrunk run() && {
-    if (record_.is_migrated && resume()) {
-      control();
-      if (result_.repeats.failed < kFailuresWanted) confirm();
-    } else if (isolate()) {
+    if (isolate()) {
       remove_halves();
       // A fault that only led to a point is needless once its trigger has gone.
       for (Events before; events_ != before;) {
@@ -159,34 +155,6 @@ class Shrinker {
     add(likeliest, kLongRun);
     add(joined(0, earlier_.size()), Duration());
     return all;
-  }
-
-  /// Takes the smallest plan that version 1 has made of this failure, with the runs that confirmed it.
-  bool resume() {
-    const Events had = joined(0, earlier_.size());
-    const auto was_there = [&](const FaultEvent& event) {
-      return std::ranges::any_of(had, [&](const FaultEvent& each) {
-        return each.request.fault == event.request.fault &&
-               (!each.trigger || !event.trigger || each.trigger->point == event.trigger->point);
-      });
-    };
-    const Record* best = nullptr;
-    for (const Record* each : evidence_.migrated()) {
-      const Events events = each->job.plan().fault_events;
-      if (events.empty() || !same_failure(each) || !std::ranges::all_of(events, was_there)) continue;
-      if (best != nullptr && (events.size() > events_.size() || each->key == best->key)) continue;
-      best = each;
-      events_ = events;
-    }
-    if (best == nullptr) return false;
-    result_.example = same_failure(best).value_or(failure_);
-    latest_ = time_to(result_.example);
-    const std::vector<const Record*> runs = evidence_.of(*result_.keys.insert(best->key).first);
-    for (const Record* run : std::span(runs).subspan(runs_used_ = 1)) {
-      result_.repeats.runs += run->is_decided() ? 1U : 0U;
-      result_.repeats.failed += same_failure(run, true) ? 1U : 0U;
-    }
-    return true;
   }
 
   bool isolate() {
@@ -315,7 +283,6 @@ Evidence::Evidence(const std::deque<Record>& records, const Catalogue& catalogue
     : catalogue_(catalogue), experience_(experience) {
   for (const Record& record : records) {
     if (!record.job.explores) by_key_[record.key].push_back(&record);
-    if (!record.job.explores && record.is_migrated) migrated_.push_back(&record);
     for (const Symptom& symptom : record.symptoms) {
       if (Failure{&record, &symptom}.earlier().empty()) without_faults_.insert(symptom.name);
     }

@@ -26,8 +26,6 @@ class Evidence {
   [[nodiscard]] const Experience& experience() const { return experience_; }
   /// The runs of the job with this key that did not explore.
   [[nodiscard]] std::vector<const Record*> of(std::uint64_t key) const;
-  /// The runs in which version 1 shrank its failures.
-  [[nodiscard]] const std::vector<const Record*>& migrated() const { return migrated_; }
   /// One bug shows as several anomalies, so `loosely` tells wrong answers apart only if one needs no fault.
   [[nodiscard]] bool are_alike(const Failure& one, const Failure& other, bool loosely) const;
   /// The same, or both are crashes of one component after the same faults. The same damage may stop a node
@@ -38,7 +36,6 @@ class Evidence {
   const Catalogue& catalogue_;
   const Experience& experience_;
   std::map<std::uint64_t, std::vector<const Record*>> by_key_;
-  std::vector<const Record*> migrated_;
   std::set<std::string> without_faults_;  ///< symptoms
 };
 

@@ -45,8 +45,7 @@ std::optional<CounterReading> parse_counters(std::string_view metrics, std::stri
     if (value) reading.of_process[name] = *value;
   };
   take(kCountSyncs, sum_samples(metrics, "ordeal_storage_sync_seconds_count"));
-  // Payloads are what the simulator counts. An older node reports only whole frames.
-  take(kCountBytes, sum_samples(metrics, "ordeal_peer_bytes_total", R"(direction="out")"));
+  // Payloads are what the simulator counts.
   take(kCountBytes, sum_samples(metrics, "ordeal_peer_payload_bytes_total"));
   take(kCountMessages, sum_samples(metrics, "ordeal_peer_messages_total"));
   // A node without peers has no such samples, and is known to send nothing.

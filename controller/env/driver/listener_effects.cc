@@ -24,7 +24,7 @@ std::vector<HttpAnswer> ask_listeners(const Cluster& cluster, const char* method
 std::vector<std::string> end_node_starts(const Cluster& cluster) {
   const std::vector<HttpAnswer> answers = ask_listeners(cluster, "POST", "/file-calls/started");
   std::map<std::string, std::vector<std::string>> nodes;
-  // Ignored: an older agent lacks the route, and a lost one fails the run at its next lease.
+  // Ignored: an agent that does not answer fails the run at its next lease.
   for (std::size_t i = 0; i < answers.size(); ++i)
     nodes[os::text_at(os::read_json(answers[i].body), "/io_uring")].push_back(
         node_name(cluster.endpoints()[i].node));

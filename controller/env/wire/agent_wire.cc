@@ -53,11 +53,8 @@ std::int64_t ppm_of(double percent) {
   return std::llround(percent * 10'000);
 }
 
-/// An older agent knows only whole percentages.
 json::object share_body(const char* kind, double percent) {
-  const std::int64_t ppm = ppm_of(percent);
-  if (ppm % 10'000 == 0) return {{"kind", kind}, {"share_percent", ppm / 10'000}};
-  return {{"kind", kind}, {"share_ppm", ppm}};
+  return {{"kind", kind}, {"share_ppm", ppm_of(percent)}};
 }
 
 /// At the node to which the packets go. The caller adds where they come from.

@@ -262,7 +262,7 @@ class Writer {
       return compose_sentence("", tale);
     // A checker program gives its own account.
     compose(witness == nullptr ? "" : keys_of(*witness), {.text = tale, .told = {}},
-            /*names_earlier_faults=*/witness != nullptr && witness->anomaly != "system-invariant");
+            /*names_earlier_faults=*/witness != nullptr);
   }
 
   /// When and where the answer was given, and what was broken then.

@@ -34,19 +34,12 @@ Status check_plants(const Plan& plan) {
   return {};
 }
 
-/// Paired runs must share their service times. Other protocols get no seed, because a node from an older
-/// image refuses the flag.
-std::optional<std::uint64_t> seed_of_nodes(const Plan& plan) {
-  const bool draws_service_times =
-      find_setting(find_protocol(plan.protocol)->settings, "service-time") != nullptr;
-  return draws_service_times ? plan.seed : std::nullopt;
-}
-
 class BuiltinSystem final : public SystemUnderTest {
  public:
   [[nodiscard]] std::string name(const Plan& plan) const override { return plan.protocol; }
+  /// Paired runs must share their service times. Any other choice of a node depends on the timing anyway.
   [[nodiscard]] bool starts_by_seed(const Plan& plan) const override {
-    return seed_of_nodes(plan).has_value();
+    return find_setting(find_protocol(plan.protocol)->settings, "service-time") != nullptr;
   }
 
   [[nodiscard]] Status describe_nodes(const Plan& plan, const RunFolders& folders,
@@ -55,7 +48,7 @@ class BuiltinSystem final : public SystemUnderTest {
                                     .flags = plan.node_flags,
                                     .plants = plan.plants,
                                     .programs = folders.programs,
-                                    .seed = seed_of_nodes(plan)});
+                                    .seed = plan.seed});
     options.data_directory = folders.data();
     return {};
   }

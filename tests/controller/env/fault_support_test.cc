@@ -35,13 +35,6 @@ TEST(FaultSupport, OfAGrayFailureIsThatOfWhatItComesDownTo) {
   EXPECT_NE(why_not(*support, "gray", "slow-cpu"), "");
 }
 
-TEST(FaultSupport, OfAgentsThatListNoFaultsIsWhatTheyCouldAlwaysDo) {
-  const auto support = parse_fault_support(R"({"version":1,"capabilities":{}})");
-  ASSERT_TRUE(support.ok());
-  for (const char* fault : {"partition", "kill", "pause"}) EXPECT_EQ(why_not(*support, fault), "") << fault;
-  EXPECT_NE(why_not(*support, "power"), "");
-}
-
 TEST(FaultSupport, RandomFaultsDrawOnlyWhatATracedProgramCanGet) {
   auto support = parse_fault_support(R"({"version":1,"capabilities":{},
       "faults":{"clock":{"available":true},"power":{"available":true},

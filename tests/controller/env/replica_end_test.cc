@@ -87,18 +87,12 @@ TEST(EndRecord, DecidesWhateverTheWordsSay) {
   const std::string words = "ordeal-supervisor: replica 7 ended with signal 9";
   EXPECT_FALSE(read_end_record(words).has_value());
   EXPECT_FALSE(read_end_record(words + R"( ordeal-end={"signal":1)").has_value());
-  const auto crash = read_end_of_any_release(words + R"( ordeal-end={"signal":11})");
+  const auto crash = read_end_record(words + R"( ordeal-end={"signal":11})");
   EXPECT_EQ(replica_death(NodeId(1), crash, "").value().how, "signal 11 (SIGSEGV)");
   EXPECT_TRUE(read_end_record(words + R"( ordeal-end={"finished":true})").value().finished);
   const auto restart = read_end_record(words + R"( ordeal-end={"exit_code":3,"restarted":true})");
   EXPECT_EQ(restart.value().exit_code, 3);
   EXPECT_FALSE(replica_death(NodeId(1), restart, "").has_value());
-}
-
-TEST(EndRecord, IsNotNeededFromAnOlderImage) {
-  EXPECT_TRUE(read_end_of_any_release("ordeal-supervisor: restarted after exit code 1").value().restarted);
-  for (const std::string how : {"signal 6", "exit code 254", "exit code 0 without being asked to stop"})
-    EXPECT_EQ(read_end_of_any_release("ordeal-supervisor: replica 7 ended with " + how).value().how(), how);
 }
 
 }  // namespace

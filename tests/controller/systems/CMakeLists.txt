@@ -1,4 +1,4 @@
-ordeal_test(systems_test SOURCES application_test.cc client_programs_test.cc description_test.cc entries_test.cc guide_test.cc known_answers_test.cc race_evidence_test.cc
+ordeal_test(systems_test SOURCES application_test.cc builtin_system_test.cc client_programs_test.cc description_test.cc entries_test.cc guide_test.cc known_answers_test.cc race_evidence_test.cc
                                  system_folder_test.cc log_checker_test.cc own_parts_test.cc
             DEPS ordeal::systems ordeal::command_client ordeal::formats ordeal::workloads ordeal::test_support Boost::json)
 ordeal_add_test(NAME systems_shipped_clients_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shipped_clients_test.py)

@@ -253,7 +253,7 @@ TEST_F(Agents, PauseStopsEveryThreadAndItsClock) {
 }
 
 TEST_F(Agents, CpuLimitIsObservedWhileItRunsAndEndsWithItsFault) {
-  cluster().ask(1, "PUT", "/faults/c", R"({"kind":"cpu","share_percent":1,"ttl_ms":60000})");
+  cluster().ask(1, "PUT", "/faults/c", R"({"kind":"cpu","share_ppm":10000,"ttl_ms":60000})");
   const auto periods = [&] {
     return cluster().ask(1, "GET", "/faults").at("faults").at(0).at("periods").to_number<int>();
   };

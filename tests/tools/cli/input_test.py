@@ -123,11 +123,9 @@ class Flags(Case):
 
     def test_an_empty_value_never_selects_the_default(self):
         for words in (["run", "--dry-run", "--system"], ["run", "--dry-run", "--plan"], ["sim", "--protocol"],
-                      ["sim", "--workload"], ["sim", "--time-limit"], ["check", "h", "--model"]):
+                      ["sim", "--workload"], ["sim", "--time-limit"], ["check", "h", "--model"],
+                      ["check", "h", "--format"]):
             self.ordeal(*words, "", code=REFUSED, says=f"{words[-1]}: is empty")
-
-    def test_an_empty_format_is_detected(self):
-        self.ordeal("check", self.write("h", lines(history())), "--format", "", code=0, says="valid")
 
     def test_an_unusable_store_is_a_wrong_argument_of_every_command(self):
         experiment = ["experiment", self.write("e.yaml", EXPERIMENT), "--env", "sim"]

@@ -359,7 +359,7 @@ std::vector<std::string> PodCluster::logs() const {
 }
 
 void SupervisedPods::on_node_line(Member& member, const std::string& line) {
-  const auto end = read_end_of_any_release(line);
+  const auto end = read_end_record(line);
   if (!end) return;
   const Pod pod = pod_of(member);
   if (end->out_of_memory && judges_kubelet() && !pod.container(member.container).memory_limit.empty())

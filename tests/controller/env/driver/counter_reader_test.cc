@@ -7,27 +7,24 @@ namespace {
 
 using Counters = std::map<std::string, std::uint64_t>;
 
-constexpr std::string_view kOlderMetrics = R"(# TYPE ordeal_incarnation gauge
+constexpr std::string_view kCountedMetrics = R"(# TYPE ordeal_incarnation gauge
 ordeal_incarnation 2
 ordeal_storage_sync_seconds_count 12
 ordeal_storage_sync_seconds_sum 0.5
-ordeal_peer_bytes_total{direction="in",peer="n2"} 7
-ordeal_peer_bytes_total{direction="out",peer="n2"} 1.5e+06
-ordeal_peer_bytes_total{direction="out",peer="n3"} 4
+ordeal_peer_bytes_total{direction="out",peer="n2"} 2e+06
+ordeal_peer_payload_bytes_total{peer="n2"} 1.5e+06
+ordeal_peer_payload_bytes_total{peer="n3"} 4
 )";
 constexpr std::string_view kCountedStatus = R"({"incarnation":2,"figures":{"calls":3},"peers":[{},{}]})";
 
 TEST(ParseCounters, SumsOverPeersAndLeavesOutWhatTheNodeDoesNotReport) {
-  EXPECT_EQ(parse_counters(kOlderMetrics, kCountedStatus).value().of_process,
+  EXPECT_EQ(parse_counters(kCountedMetrics, kCountedStatus).value().of_process,
             (Counters{{"bytes", 1'500'004}, {"calls", 3}, {"syncs", 12}}));
 }
 
-TEST(ParseCounters, PrefersPayloadsToFrames) {
-  const std::string metrics = std::string(kOlderMetrics) +
-                              "ordeal_peer_payload_bytes_total{peer=\"n2\"} 90\n"
-                              "ordeal_peer_messages_total{peer=\"n2\"} 9";
-  EXPECT_EQ(parse_counters(metrics, kCountedStatus).value().of_process,
-            (Counters{{"bytes", 90}, {"calls", 3}, {"messages", 9}, {"syncs", 12}}));
+TEST(ParseCounters, CountsMessages) {
+  const std::string metrics = std::string(kCountedMetrics) + "ordeal_peer_messages_total{peer=\"n2\"} 9";
+  EXPECT_EQ(parse_counters(metrics, kCountedStatus).value().of_process.at("messages"), 9U);
 }
 
 TEST(ParseCounters, KnowsThatANodeWithoutPeersSendsNothing) {
@@ -37,8 +34,8 @@ TEST(ParseCounters, KnowsThatANodeWithoutPeersSendsNothing) {
 
 TEST(ParseCounters, RefusesPagesThatAreMissingOrOfDifferentLives) {
   EXPECT_FALSE(parse_counters("", kCountedStatus));
-  EXPECT_FALSE(parse_counters(kOlderMetrics, ""));
-  EXPECT_FALSE(parse_counters(kOlderMetrics, R"({"incarnation":3})"));
+  EXPECT_FALSE(parse_counters(kCountedMetrics, ""));
+  EXPECT_FALSE(parse_counters(kCountedMetrics, R"({"incarnation":3})"));
 }
 
 }  // namespace

@@ -172,11 +172,12 @@ TEST(KubernetesBundle, HoldsAFileOnceAndNoMoreThanASecretDoes) {
 
 TEST(KubernetesLog, TellsACrashFromAKillAndFromWhatASystemPrints) {
   const auto end = [](const std::string& line) {
-    return replica_death(NodeId(1), read_end_of_any_release(line), "");
+    return replica_death(NodeId(1), read_end_record(line), "");
   };
-  EXPECT_FALSE(end("2026-01-01T00:00:00.000Z info replica 41 ended with signal 11").value().outside);
-  EXPECT_TRUE(end("ordeal-supervisor: replica 41 ended with signal 9").value().outside);
-  EXPECT_FALSE(end("sync of replica 2 ended with success").has_value());
+  EXPECT_FALSE(
+      end(R"(2026-01-01T00:00:00.000Z info replica 41 ended ordeal-end={"signal":11})").value().outside);
+  EXPECT_TRUE(end(R"(ordeal-supervisor: replica 41 ended ordeal-end={"signal":9})").value().outside);
+  EXPECT_FALSE(end("2026-01-01T00:00:00.000Z info replica 2 ended with signal 11").has_value());
 }
 
 }  // namespace
