@@ -185,13 +185,13 @@ void schedule_faults(std::vector<std::vector<FaultRequest>> kinds, Duration inte
   const Duration last = plan.time_limit - std::min(Duration(mean / 2), seconds(1));
   std::vector<FaultEvent>& events = plan.fault_events;
   // Maelstrom's first partition starts at once. A kill needs some load before it, to have something to lose.
-  const bool at_once = kinds.front().front().fault == "partition";
+  const bool at_once = kinds.front().front().is(FaultKind::kPartition);
   for (Duration at(at_once ? 0 : rng.between(mean / 4, mean / 2));
        at <= last && events.size() < kFaultsMax;) {
     at = milliseconds(at.ms());
     const FaultRequest fault = rng.pick(kinds[events.size() % kinds.size()]);
     // A restarted node needs some load too.
-    const Duration room = (plan.time_limit - at) / (fault.fault == "kill" ? 2 : 1);
+    const Duration room = (plan.time_limit - at) / (fault.is(FaultKind::kKill) ? 2 : 1);
     const Duration length = milliseconds(std::min(draw(), room).ms());
     events.push_back({at, length, fault});
     at += length + draw();
@@ -210,7 +210,8 @@ Status choose_faults(const std::string& names, const std::string& interval_text,
     if (faults.empty())
       return refuse("nemesis", name, "partition, one-way, kill, pause, loss, duplicate, reorder, delay");
     std::erase_if(faults, [&](const FaultRequest& fault) {
-      return !check_fault(fault, test.plan.nodes).ok() || (fault.fault == "packets" && test.plan.nodes == 1);
+      return !check_fault(fault, test.plan.nodes).ok() ||
+             (fault.is(FaultKind::kPackets) && test.plan.nodes == 1);
     });
     if (faults.empty())
       test.notes.push_back(fmt::format("--nemesis {} does nothing to a single node.", name));

@@ -118,7 +118,7 @@ void add_long_outages(const PlanOptions& options, const std::string& system_plan
   if (!plan.random_faults || options.nemesis || plan.system.is_attached) return;
   RandomFaults& random = *plan.random_faults;
   if (!random.in_rounds || !random.follows_dependencies) return;
-  if (!plan_says(system_plan, "faults.random.outage") && std::ranges::count(random.kinds, "kill") > 0)
+  if (!plan_says(system_plan, "faults.random.outage") && random.has(FaultKind::kKill))
     random.outage = kUsualOutage;
   if (!plan_says(system_plan, "faults.random.overtime"))
     random.overtime =

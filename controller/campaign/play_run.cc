@@ -67,7 +67,7 @@ Status play_stored_run(const std::filesystem::path& run, std::optional<Duration>
         : plan     ? report::file_names::kVerdict
                    : report::file_names::kPlanExecuted));
   }
-  const bool simulated = info->environment == "sim" && !plan->maelstrom;
+  const bool simulated = info->is_simulated() && !plan->maelstrom;
   if (std::error_code ignored;
       !simulated && !(plan->maelstrom && exists(run / report::file_names::kMessages, ignored))) {
     return invalid_argument(

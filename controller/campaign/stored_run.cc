@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 
 bool was_simulated(const fs::path& run) {
   const Result<report::RunInfo> info = read_run_info(run);
-  return info.ok() && info->environment == "sim";
+  return info.ok() && info->is_simulated();
 }
 
 /// Simulated machines may be too slow to recover in the time that the plan allows.

@@ -15,6 +15,7 @@
 #include "controller/report/node_names.h"
 #include "controller/timeline/faults.h"
 #include "controller/timeline/wording.h"
+#include "nemesis/faults/traits.h"
 #include "os/files.h"
 
 #include <fmt/format.h>
@@ -208,7 +209,7 @@ class Conclusion {
     }
     for (const Value& fault : detail_list(network_, "faults")) {
       const std::int64_t count = detail_number(fault, "affected");
-      const bool cuts = detail_text(fault, "kind") == "partition";
+      const bool cuts = fault_traits(detail_text(fault, "kind")).cuts_links;
       out += fmt::format("\nthe {} at {:.2f} s {} {}", cuts ? "partition" : "packet fault",
                          Duration(detail_number(fault, "at_ns")).seconds(), cuts ? "stopped" : "affected",
                          count == 0

@@ -72,7 +72,7 @@ class Diagram {
     const Duration last = story_.flights.back().sent.time;
     for (const report::FaultRecord& fault : report::faults_of(history)) {
       if (!fault.began || fault.from() > last || (fault.ended && fault.ended->latest < first)) continue;
-      const std::string name = fault.kind == "packets" ? fault.shape : fault.kind;
+      const std::string name = fault.traits().kind == FaultKind::kPackets ? fault.shape : fault.kind;
       rows.push_back(
           {fault.from(), fmt::format("{} begins: {}", name, report::describe_targets(fault, nodes))});
       if (fault.ended && fault.ended->earliest <= last)

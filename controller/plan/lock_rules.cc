@@ -38,19 +38,19 @@ struct LockHazards {
 LockHazards hazards_of(const std::vector<FaultRequest>& faults) {
   LockHazards hazards;
   for (const FaultRequest& request : faults) {
-    const std::string& shape = request.shape;
     const FaultTraits& fault = fault_traits(request.fault);
-    hazards.restart |= fault.shape(shape).may_restart_node();
+    hazards.restart |= fault.shape(request.shape).may_restart_node();
     if (fault.kind != FaultKind::kClock) continue;
-    const bool drifts = shape == "fast" || shape == "slow" || shape == "freeze";
+    const bool is_fast = request.is(FaultShape::kClockFast);
+    const bool drifts = is_fast || request.is(FaultShape::kClockSlow) || request.is(FaultShape::kClockFreeze);
     if (targets_clients(request.target)) {
       hazards.client_clock_drifts |= drifts;
       continue;
     }
     // A clock that was set back, slowed or frozen jumps forward when the fault ends.
-    hazards.server_clock_jumps |= shape != "fast";
+    hazards.server_clock_jumps |= !is_fast;
     // The usual rate of a fast clock is beyond the allowance by itself.
-    if (shape == "fast") hazards.server_gain_ppm += figure_or(request.figures, "ppm", lock::kDriftPpm + 1);
+    if (is_fast) hazards.server_gain_ppm += figure_or(request.figures, "ppm", lock::kDriftPpm + 1);
   }
   return hazards;
 }

@@ -22,7 +22,7 @@ bool jumps_past_clock_bound(const Plan& plan, const ProtocolRow& protocol) {
   const std::vector<ListedFault> faults = listed_faults(plan);
   return std::any_of(faults.begin(), faults.end(), [&](const ListedFault& fault) {
     const FaultRequest& request = fault.request;
-    return fault_traits(request.fault).kind == FaultKind::kClock && request.shape != "jump-back" &&
+    return fault_traits(request.fault).kind == FaultKind::kClock && !request.is(FaultShape::kClockJumpBack) &&
            figure_or(request.figures, "by", Duration()) > bound;
   });
 }

@@ -107,6 +107,8 @@ struct RunInfo {
   /// argv that replays the run until just before its violation. Empty: it has none, or cannot be replayed.
   std::vector<std::string> inspect = {};
   std::vector<KnownSymptom> known = {};  ///< as system.yaml listed them
+
+  [[nodiscard]] bool is_simulated() const { return environment == "sim"; }
 };
 
 /// Null if the load never began. The operations of the load are those invoked at or before its `to`.

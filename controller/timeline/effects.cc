@@ -118,7 +118,7 @@ std::string describe_effect(const FaultRecord& fault) {
   if (!fault.downtimes.empty()) return downtime_effect(fault);
   if (total_of(fault, "struck_messages"))
     return message_effect(fault) +
-           (fault.shape == "repeat"
+           (fault.is(FaultShape::kRequestRepeat)
                 ? ". A system that does not promise to recognise a repeated write may apply it twice"
                 : "");
   if (const auto packets = total_of(fault, "system_packets"))
@@ -132,7 +132,7 @@ std::string describe_effect(const FaultRecord& fault) {
   if (const auto reads = total_of(fault, "reads"))
     return fmt::format("the system read the skewed clock at least {}", count_words(*reads, "time", "times"));
   if (const auto syncs = total_of(fault, "syncs"))
-    return fmt::format("{} {}", fault.shape == "sync-error" ? "failed" : "delayed",
+    return fmt::format("{} {}", fault.is(FaultShape::kDiskSyncError) ? "failed" : "delayed",
                        count_words(*syncs, "sync", "syncs"));
   const std::uint64_t short_writes = total_of(fault, "short_writes").value_or(0);
   const std::string cut = fmt::format("cut {} short", count_words(short_writes, "write", "writes"));

@@ -258,8 +258,9 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
     const std::string names = fault.nodes.empty() ? "nodes" : node_list_words(fault.nodes);
     if (fault.traits().kind == FaultKind::kDns) return fmt::format("{} {}", fault.shape, names);
     // A stand-in meets several statuses.
-    if (const Value::Map* agents = fault.measured.as_map();
-        fault.shape == "status" && fault.remote != "clients" && agents != nullptr && !agents->empty())
+    if (const Value::Map* agents = fault.measured.as_map(); fault.is(FaultShape::kRequestStatus) &&
+                                                            fault.remote != "clients" && agents != nullptr &&
+                                                            !agents->empty())
       return fmt::format("status {} {}→{}", detail_number(agents->begin()->second, "status"), names,
                          fault.remote);
     if (fault.traits().kind == FaultKind::kRequest)
@@ -345,8 +346,8 @@ std::string describe_damage(const FaultRecord& fault) {
   if (text.empty()) return text;
   if (const auto bits = total_of(fault, "flipped_bits"))
     return fmt::format("flipped {} in {}", count_words(*bits, "bit", "bits"), text);
-  if (fault.shape == "restore") return "restored an older copy of " + text;
-  return (fault.shape == "truncate" ? "truncated " : "deleted ") + text;
+  if (fault.is(FaultShape::kDiskRestore)) return "restored an older copy of " + text;
+  return (fault.is(FaultShape::kDiskTruncate) ? "truncated " : "deleted ") + text;
 }
 
 }  // namespace ordeal::report

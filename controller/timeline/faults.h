@@ -61,6 +61,7 @@ struct FaultRecord {
 
   [[nodiscard]] bool may_have_begun() const { return began || is_possible; }
   [[nodiscard]] const FaultTraits& traits() const { return fault_traits(kind); }
+  [[nodiscard]] bool is(FaultShape wanted) const { return shape_named(kind, shape) == wanted; }
   [[nodiscard]] const ShapeTraits& shape_traits() const { return traits().shape(shape); }
   /// Where the fault may have been in force: as wide as the bounds allow.
   [[nodiscard]] Duration from() const { return began ? began->earliest : asked; }

@@ -51,7 +51,7 @@ void judge_history(const Plan& plan, const HistoryTable& history, const Evidence
     checkers.push_back(make_lost_writes_checker(plan));
   if (stored ? stored->is_held_to_recovery : system_kind(plan).takes_extra_requests)
     checkers.push_back(make_recovery_checker(plan));
-  if (plan.expect_drain && evidence.info.environment != "sim") checkers.push_back(make_drain_checker());
+  if (plan.expect_drain && !evidence.info.is_simulated()) checkers.push_back(make_drain_checker());
   for (const auto& checker : checkers) decision.findings.push_back(checker->check(history, Budget()));
   if (evidence.real) append_all(decision.findings, evidence.real->own_findings);
   judge_health(plan, history, report::faults_of(history), decision);
@@ -99,7 +99,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
   std::optional<RoundFacts> facts;
   if (plan != nullptr && (evidence.real || (evidence.stored && evidence.stored->as_planned))) {
     judge_history(*plan, history, evidence, decision);
-    if (!plan->maelstrom && evidence.info.environment != "sim")
+    if (!plan->maelstrom && !evidence.info.is_simulated())
       judge_shares(facts.emplace(RoundFacts{*plan, history, evidence.info}), decision);
   }
   if (facts) {

@@ -17,7 +17,7 @@ namespace {
 constexpr Duration kExitFollowsWithin = seconds(5);
 
 bool only_cuts_writes(const FaultRecord& fault) {
-  return fault.traits().kind == FaultKind::kDisk && fault.shape == "short-write";
+  return fault.is(FaultShape::kDiskShortWrite);
 }
 
 /// Null: a fault that fails calls excuses the exit, or the short writes came alone.

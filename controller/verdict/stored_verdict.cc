@@ -30,7 +30,7 @@ std::vector<Unchecked> unchecked_of_stored(const report::VerdictRecord& record, 
   if (!as_planned)
     unchecked.push_back(
         {"checker-left-out", "the run's own checks, such as its recovery, because --model replaces them"});
-  if (info.environment == "sim" && std::ranges::count(unchecked, "invariants", &Unchecked::code) == 0)
+  if (info.is_simulated() && std::ranges::count(unchecked, "invariants", &Unchecked::code) == 0)
     unchecked.push_back({"invariants", "the simulator's invariants, which a stored history does not show"});
   return unchecked;
 }

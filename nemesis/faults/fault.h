@@ -38,6 +38,9 @@ struct FaultRequest {
   MessageKeys messages = {};
   NextRelease next = {};  ///< of an upgrade
 
+  [[nodiscard]] bool is(FaultKind kind) const { return fault_traits(kind).name == fault; }
+  [[nodiscard]] bool is(FaultShape id) const { return shape_named(fault, shape) == id; }
+
   friend bool operator==(const FaultRequest&, const FaultRequest&) = default;
 };
 

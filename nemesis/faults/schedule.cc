@@ -39,6 +39,10 @@ std::vector<FaultRequest> fitting_commands(const RandomFaults& random, const std
 
 }  // namespace
 
+bool RandomFaults::has(FaultKind kind) const {
+  return std::ranges::count(kinds, fault_traits(kind).name) > 0;
+}
+
 std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::string_view kind,
                                            std::uint32_t nodes) {
   if (find_fault(kind) == nullptr || random.own_targets.contains(std::string(kind)))

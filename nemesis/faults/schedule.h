@@ -49,6 +49,8 @@ struct RandomFaults {
   std::vector<std::string> only = {};
   std::vector<std::string> skip = {};
 
+  [[nodiscard]] bool has(FaultKind kind) const;
+
   friend bool operator==(const RandomFaults&, const RandomFaults&) = default;
 };
 

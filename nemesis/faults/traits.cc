@@ -7,109 +7,112 @@ namespace {
 // A namespace of its own keeps the short names out of the other sources of a unity file.
 namespace rows {
 
+using enum FaultShape;
 using enum FaultRuns;
 using enum FaultDraw;
 using enum FaultEffect;
 using enum FaultNeeds;
 
 constexpr std::array kPartitionShapes{
-    ShapeTraits{"isolate-one", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"halves", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"majority-ring", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"bridge", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"one-way", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"random", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"inbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{"outbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kPartitionIsolateOne, "isolate-one", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kPartitionHalves, "halves", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kPartitionMajorityRing, "majority-ring", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kPartitionBridge, "bridge", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kPartitionOneWay, "one-way", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kPartitionRandom, "random", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kPartitionInbound, "inbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kPartitionOutbound, "outbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
 };
 constexpr std::array kKillShapes{
-    ShapeTraits{"", kEverywhere, kRandom, kStops, "down"},
+    ShapeTraits{kNone, "", kEverywhere, kRandom, kStops, "down"},
 };
 constexpr std::array kPauseShapes{
-    ShapeTraits{"", kEverywhere, kRandom, kPauses, "paused"},
+    ShapeTraits{kNone, "", kEverywhere, kRandom, kPauses, "paused"},
 };
 constexpr std::array kPowerShapes{
-    ShapeTraits{"", kEverywhere, kRandom, kStops, "without power"},
-    ShapeTraits{"torn", kOnRealNodes, kOnRequest, kStops, "without power"},
-    ShapeTraits{"strict", kOnRealNodes, kOnRequest, kStops, "without power"},
+    ShapeTraits{kNone, "", kEverywhere, kRandom, kStops, "without power"},
+    ShapeTraits{kPowerTorn, "torn", kOnRealNodes, kOnRequest, kStops, "without power"},
+    ShapeTraits{kPowerStrict, "strict", kOnRealNodes, kOnRequest, kStops, "without power"},
 };
 constexpr std::array kClockShapes{
-    ShapeTraits{"jump-forward", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
-    ShapeTraits{"jump-back", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
-    ShapeTraits{"fast", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
-    ShapeTraits{"slow", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
-    ShapeTraits{"freeze", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
-    ShapeTraits{"strobe", kOnRealNodes, kOnRequest, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockJumpForward, "jump-forward", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockJumpBack, "jump-back", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockFast, "fast", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockSlow, "slow", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockFreeze, "freeze", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockStrobe, "strobe", kOnRealNodes, kOnRequest, kKeepsRunning, "on a skewed clock"},
 };
 constexpr std::array kPacketsShapes{
-    ShapeTraits{"delay", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{"loss", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{"duplicate", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{"reorder", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{"throttle", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{"clog", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{"corrupt", kEverywhere, kOnRequest, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsDelay, "delay", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsLoss, "loss", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsDuplicate, "duplicate", kEverywhere, kRandom, kKeepsRunning,
+                "on an impaired network"},
+    ShapeTraits{kPacketsReorder, "reorder", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsThrottle, "throttle", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsClog, "clog", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsCorrupt, "corrupt", kEverywhere, kOnRequest, kKeepsRunning, "on an impaired network"},
 };
 constexpr std::array kDiskShapes{
-    ShapeTraits{"slow", kEverywhere, kRandom, kKeepsRunning, "on a faulty disk"},
-    ShapeTraits{"full", kEverywhere, kRandom, kMayCrash, "on a faulty disk"},
-    ShapeTraits{"sync-error", kEverywhere, kRandom, kMayCrash, "on a faulty disk"},
-    ShapeTraits{"lie", kInSimulator, kRandom, kMayCrash, "on a faulty disk"},
-    ShapeTraits{"unreadable", kInSimulator, kRandom, kMayCrash, "on a faulty disk"},
-    ShapeTraits{"flip-bit", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
-    ShapeTraits{"truncate", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
-    ShapeTraits{"restore", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
-    ShapeTraits{"delete", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
-    ShapeTraits{"error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
-    ShapeTraits{"short-write", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
-    ShapeTraits{"read-error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskSlow, "slow", kEverywhere, kRandom, kKeepsRunning, "on a faulty disk"},
+    ShapeTraits{kDiskFull, "full", kEverywhere, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskSyncError, "sync-error", kEverywhere, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskLie, "lie", kInSimulator, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskUnreadable, "unreadable", kInSimulator, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskFlipBit, "flip-bit", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
+    ShapeTraits{kDiskTruncate, "truncate", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
+    ShapeTraits{kDiskRestore, "restore", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
+    ShapeTraits{kDiskDelete, "delete", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
+    ShapeTraits{kDiskError, "error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskShortWrite, "short-write", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskReadError, "read-error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
 };
 constexpr std::array kCpuShapes{
-    ShapeTraits{"", kOnRealNodes, kRandom, kKeepsRunning, "CPU-throttled"},
+    ShapeTraits{kNone, "", kOnRealNodes, kRandom, kKeepsRunning, "CPU-throttled"},
 };
 constexpr std::array kGrayShapes{
-    ShapeTraits{"slow-peers", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"one-way-loss", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"large-packets", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"slow-sync", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{"slow-cpu", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{"flaky-requests", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kGraySlowPeers, "slow-peers", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kGrayOneWayLoss, "one-way-loss", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kGrayLargePackets, "large-packets", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kGraySlowSync, "slow-sync", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kGraySlowCpu, "slow-cpu", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kGrayFlakyRequests, "flaky-requests", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
 };
 constexpr std::array kTransferShapes{
-    ShapeTraits{"", kEverywhere, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kNone, "", kEverywhere, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kMembersShapes{
-    ShapeTraits{"remove", kEverywhere, kRandom, kKeepsRunning, "removed from the cluster"},
-    ShapeTraits{"demote", kEverywhere, kRandom, kKeepsRunning, "non-voting"},
+    ShapeTraits{kMembersRemove, "remove", kEverywhere, kRandom, kKeepsRunning, "removed from the cluster"},
+    ShapeTraits{kMembersDemote, "demote", kEverywhere, kRandom, kKeepsRunning, "non-voting"},
 };
 constexpr std::array kShutdownShapes{
-    ShapeTraits{"", kEverywhere, kRandom, kStops, "down"},
+    ShapeTraits{kNone, "", kEverywhere, kRandom, kStops, "down"},
 };
 constexpr std::array kMemoryShapes{
-    ShapeTraits{"", kOnRealNodes, kRandom, kMayCrash, "short of memory"},
+    ShapeTraits{kNone, "", kOnRealNodes, kRandom, kMayCrash, "short of memory"},
 };
 constexpr std::array kDeletePodShapes{
-    ShapeTraits{"", kOnPods, kRandom, kStops, "down"},
+    ShapeTraits{kNone, "", kOnPods, kRandom, kStops, "down"},
 };
 constexpr std::array kRequestShapes{
-    ShapeTraits{"lose-reply", kOnRealNodes, kRandom, kKeepsRunning, "losing replies"},
-    ShapeTraits{"status", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{"delay", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{"repeat", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{"hold", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kRequestLoseReply, "lose-reply", kOnRealNodes, kRandom, kKeepsRunning, "losing replies"},
+    ShapeTraits{kRequestStatus, "status", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kRequestDelay, "delay", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kRequestRepeat, "repeat", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kRequestHold, "hold", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
 };
 constexpr std::array kDnsShapes{
-    ShapeTraits{"fail", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
-    ShapeTraits{"not-found", kOnRealNodes, kOnRequest, kKeepsRunning, "unable to look up names"},
-    ShapeTraits{"timeout", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
-    ShapeTraits{"delay", kOnRealNodes, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kDnsFail, "fail", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
+    ShapeTraits{kDnsNotFound, "not-found", kOnRealNodes, kOnRequest, kKeepsRunning,
+                "unable to look up names"},
+    ShapeTraits{kDnsTimeout, "timeout", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
+    ShapeTraits{kDnsDelay, "delay", kOnRealNodes, kRandom, kKeepsRunning, ""},
 };
 // A system's own fault may have the name of a change. So a change has the traits of an unknown kind.
 constexpr std::array kChangeShapes{
-    ShapeTraits{"", kOnPods, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kNone, "", kOnPods, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kUnknownShapes{
-    ShapeTraits{"", kNowhere, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kNone, "", kNowhere, kOnRequest, kKeepsRunning, ""},
 };
 
 /// Of a kind that lasts, can be gray, and has no other trait.
@@ -310,6 +313,11 @@ const FaultTraits& fault_traits(std::string_view name) {
     if (row.name == name) return row;
   }
   return fault_traits(FaultKind::kUnknown);
+}
+
+FaultShape shape_named(std::string_view kind, std::string_view shape) {
+  const ShapeTraits* found = fault_traits(kind).find_shape(shape);
+  return found != nullptr && found->name == shape ? found->id : FaultShape::kNone;
 }
 
 }  // namespace ordeal

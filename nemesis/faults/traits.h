@@ -1,7 +1,8 @@
 #pragma once
 // The table of fault kinds: what plans, environments, the simulator and reports need to know about each kind
 // and each of its shapes. Code outside this folder asks for the trait that it depends on. It compares a
-// FaultKind only where it is about that one kind, and it never compares names.
+// FaultKind or a FaultShape only where it is about that one. It never compares names, because a misspelt name
+// compiles. The layering test enforces that.
 //
 // A kind without a row does not compile, and neither does a row that omits a trait.
 
@@ -38,6 +39,63 @@ enum class FaultKind : std::uint8_t {
 };
 inline constexpr auto kFaultKindCount = static_cast<std::size_t>(FaultKind::kUnknown);
 
+/// The shapes of all kinds.
+enum class FaultShape : std::uint8_t {
+  kNone,  ///< a fault without a shape, or with one that the table does not list
+  kPartitionIsolateOne,
+  kPartitionHalves,
+  kPartitionMajorityRing,
+  kPartitionBridge,
+  kPartitionOneWay,
+  kPartitionRandom,
+  kPartitionInbound,
+  kPartitionOutbound,
+  kPowerTorn,
+  kPowerStrict,
+  kClockJumpForward,
+  kClockJumpBack,
+  kClockFast,
+  kClockSlow,
+  kClockFreeze,
+  kClockStrobe,
+  kPacketsDelay,
+  kPacketsLoss,
+  kPacketsDuplicate,
+  kPacketsReorder,
+  kPacketsThrottle,
+  kPacketsClog,
+  kPacketsCorrupt,
+  kDiskSlow,
+  kDiskFull,
+  kDiskSyncError,
+  kDiskLie,
+  kDiskUnreadable,
+  kDiskFlipBit,
+  kDiskTruncate,
+  kDiskRestore,
+  kDiskDelete,
+  kDiskError,
+  kDiskShortWrite,
+  kDiskReadError,
+  kGraySlowPeers,
+  kGrayOneWayLoss,
+  kGrayLargePackets,
+  kGraySlowSync,
+  kGraySlowCpu,
+  kGrayFlakyRequests,
+  kMembersRemove,
+  kMembersDemote,
+  kRequestLoseReply,
+  kRequestStatus,
+  kRequestDelay,
+  kRequestRepeat,
+  kRequestHold,
+  kDnsFail,
+  kDnsNotFound,
+  kDnsTimeout,
+  kDnsDelay,
+};
+
 /// Where a shape can be injected. A real environment may still lack what it needs (fault_support.h).
 enum class FaultRuns : std::uint8_t { kEverywhere, kInSimulator, kOnRealNodes, kOnPods, kNowhere };
 
@@ -60,6 +118,7 @@ template <class Trait>
 Trait trait_is_missing();
 
 struct ShapeTraits {
+  FaultShape id = trait_is_missing<FaultShape>();
   std::string_view name = trait_is_missing<std::string_view>();
   FaultRuns runs = trait_is_missing<FaultRuns>();
   FaultDraw draw = trait_is_missing<FaultDraw>();
@@ -124,5 +183,6 @@ struct FaultTraits {
 [[nodiscard]] const FaultTraits& fault_traits(FaultKind kind);
 /// The row of kUnknown if no kind has this name.
 [[nodiscard]] const FaultTraits& fault_traits(std::string_view name);
+[[nodiscard]] FaultShape shape_named(std::string_view kind, std::string_view shape);
 
 }  // namespace ordeal

@@ -85,6 +85,23 @@ TEST(Rules, RefusesASecondJudge) {
   EXPECT_THAT(check_judges({"tools/cli/main.cc", "if (verdict == RunVerdict::kInvalid) return;"}), IsEmpty());
 }
 
+TEST(Layering, NamesOfFaultsAreNotComparedAsText) {
+  for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_name_comparisons(file), IsEmpty());
+}
+
+TEST(Rules, RefusesComparisonWithTheNameOfAFault) {
+  for (const std::string line :
+       {R"(if (card.fault != "kill") return;)", R"(return fault.shape == "short-write";)",
+        R"(count(random.kinds, "kill") > 0)", R"(text(fault, "kind") == "partition")",
+        R"(info->environment == "sim")"}) {
+    EXPECT_THAT(check_name_comparisons({"tools/search/x.cc", line}), ElementsAre(HasSubstr("x.cc:1")))
+        << line;
+    EXPECT_THAT(check_name_comparisons({"nemesis/faults/x.cc", line}), IsEmpty());
+  }
+  EXPECT_THAT(check_name_comparisons({"tools/search/x.cc", R"(op.f == "transfer" || kind == "Secret")"}),
+              IsEmpty());
+}
+
 TEST(Layering, SharedCodeDoesNotNameKubernetes) {
   for (const SourceFile& file : tree({".h", ".cc"})) EXPECT_THAT(check_environments(file), IsEmpty());
 }

@@ -1,5 +1,6 @@
 #include "tests/layering/rules.h"
 
+#include "nemesis/faults/traits.h"
 #include "tests/layering/folders.h"
 
 #include <fmt/format.h>
@@ -8,6 +9,7 @@
 #include <array>
 #include <cctype>
 #include <map>
+#include <regex>
 #include <set>
 #include <span>
 
@@ -238,6 +240,34 @@ Faults check_system_kind(const SourceFile& file) {
     const bool by_id = line.find("SystemKind::Id") != std::string_view::npos;
     if (by_folder || (by_id && file.path != "controller/systems/catalog.cc"))
       faults.push_back(fmt::format("{}:{}: ask system_kind(plan) for a trait instead", file.path, number));
+  }
+  return faults;
+}
+
+Faults check_name_comparisons(const SourceFile& file) {
+  if (!in_folder(file.path, "controller") && !in_folder(file.path, "tools")) return {};
+  if (file.path == "controller/store/run_info.h") return {};
+  std::set<std::string_view> names = {"sim"};
+  std::set<std::string_view> shapes;
+  for (const FaultTraits& fault : fault_table()) {
+    names.insert(fault.name);
+    for (const ShapeTraits& shape : fault.shapes) shapes.insert(shape.name);
+  }
+  static const std::regex comparison(
+      R"re((?:\b(?:fault|kind|shape)|[.>]environment)["()]* *[=!]= *"([\w-]+)"|\bkinds, "([\w-]+)"\))re");
+  Faults faults;
+  std::size_t number = 0;
+  bool in_comment = false;
+  for (const std::string_view line : lines_of(file.text)) {
+    ++number;
+    const std::string code = code_of(line, in_comment, /*with_strings=*/true);
+    if (code.find('"') == std::string::npos) continue;
+    for (std::sregex_iterator it(code.begin(), code.end(), comparison), end; it != end; ++it) {
+      const std::string name = it->str(1) + it->str(2);
+      if ((it->str().starts_with("shape") ? shapes : names).contains(name))
+        faults.push_back(fmt::format("{}:{}: compares the name {}: use a trait or an enumerator instead",
+                                     file.path, number, name));
+    }
   }
   return faults;
 }

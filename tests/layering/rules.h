@@ -33,6 +33,10 @@ using Faults = std::vector<std::string>;
 /// Code that asks whether a system is external, outside of controller/plan/system_kind.cc.
 [[nodiscard]] Faults check_system_kind(const SourceFile& file);
 
+/// Code that compares the name of a fault, of a shape or of the simulator as text, where a misspelt name
+/// would compile. The folders that read these names are free.
+[[nodiscard]] Faults check_name_comparisons(const SourceFile& file);
+
 /// Code that all environments share, and that names Kubernetes. Comments are free.
 [[nodiscard]] Faults check_environments(const SourceFile& file);
 

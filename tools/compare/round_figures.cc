@@ -60,7 +60,8 @@ void add_to_total(const RoundResult& round, RoundResult& total) {
 
 /// Lock servers never talk to each other, so it is a client that a partition leaves with a minority.
 void count_minority_locks(const verdict::RoundFacts& facts, const report::FaultRecord& fault, Share& share) {
-  if (fault.clients.empty() || fault.shape != "halves" || !fault.began || !fault.stop_asked) return;
+  if (fault.clients.empty() || !fault.is(FaultShape::kPartitionHalves) || !fault.began || !fault.stop_asked)
+    return;
   const HistoryTable& history = facts.history;
   const std::optional<std::int64_t> process = report::integer_member(fault.measured, "process");
   const std::int64_t clients = facts.plan.load.concurrency;

@@ -63,8 +63,8 @@ class FaultWriter {
 
   FaultCommands write() && {
     const FaultKind kind = fault_.traits().kind;
-    const bool fills = fault_.shape == "full" && fault_.call.is_nil() && !has("files") && !has("calls") &&
-                       !has("share-percent");
+    const bool fills = fault_.is(FaultShape::kDiskFull) && fault_.call.is_nil() && !has("files") &&
+                       !has("calls") && !has("share-percent");
     const std::string injection = injection_of(fault_, asked_);
     if (scenario_.system->faults.contains(fault_.kind)) {
       write_own(scenario_.system->faults.at(fault_.kind));
@@ -84,7 +84,7 @@ class FaultWriter {
     } else if (kind == FaultKind::kPause && !nodes_.empty()) {
       out_.inject = {"signal STOP" + nodes_};
       out_.heal = {"signal CONT" + nodes_};
-    } else if (kind == FaultKind::kCpu || fault_.shape == "slow-cpu") {
+    } else if (kind == FaultKind::kCpu || fault_.is(FaultShape::kGraySlowCpu)) {
       on_nodes(out_.inject, "throttle", std::to_string(detail_number(asked_, "share-percent")));
       on_nodes(out_.heal, "unthrottle");
     }
@@ -157,7 +157,7 @@ class FaultWriter {
     const auto loses_later = [&](const FaultRecord& other) {
       return other.traits().loses_unsynced && other.asked > fault_.asked;
     };
-    if (fault_.shape == "sync-error" && std::ranges::any_of(all_, loses_later)) {
+    if (fault_.is(FaultShape::kDiskSyncError) && std::ranges::any_of(all_, loses_later)) {
       out_.limit =
           "Its failed sync only returns EIO. In the run, the unsynced data was also dropped, which the power "
           "loss revealed.";

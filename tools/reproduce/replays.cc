@@ -169,7 +169,7 @@ class Replayer {
     if (nodes.size() == 1 && !run_.info.leaders.empty())
       chosen.target = nodes.front() == leader ? "leader" : nodes == previous ? kThatNode : "follower";
     // A bridge has no two sides, and the links of a packet fault do not show its target.
-    if (fault.shape != "bridge" && fault.links.empty() && !nodes.empty()) request = chosen;
+    if (!fault.is(FaultShape::kPartitionBridge) && fault.links.empty() && !nodes.empty()) request = chosen;
   }
 
   const FailedRun& run_;

@@ -85,7 +85,7 @@ FaultRequest request_of(Action action) {
   ORDEAL_CHECK(row.action == action);
   FaultRequest request{std::string(row.fault), std::string(row.shape),
                        row.targets_all ? "all" : std::string(kThatNode)};
-  if (row.fault == "disk") request.figures["calls"] = 1;
+  if (request.is(FaultKind::kDisk)) request.figures["calls"] = 1;
   return request;
 }
 

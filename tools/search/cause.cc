@@ -36,7 +36,7 @@ std::string moment_words(const FaultEvent& event) {
   if (!event.trigger) return "";
   const FaultTrigger& trigger = *event.trigger;
   if (!is_held_call(trigger.kind)) return " after its election";
-  const std::string when = fmt::format(" {} {} ", event.request.fault == "disk" ? "when" : "just before",
+  const std::string when = fmt::format(" {} {} ", event.request.is(FaultKind::kDisk) ? "when" : "just before",
                                        event.request.target == "all" ? "one" : "it");
   if (trigger.kind == NodeEventKind::kNetCall)
     return fmt::format("{}sends {}to {}", when, trigger.send.begins.empty() ? "" : trigger.send.begins + " ",

@@ -92,11 +92,11 @@ void add_own_trials(const Repertoire& repertoire, const Timing& timing, std::vec
   };
   for (FaultRequest request : repertoire.requests) {
     if (fault_traits(request.fault).kind == FaultKind::kUnknown) add(request.fault, timing.pace, request);
-    if (request.fault == "kill" && !request.role.empty())
+    if (request.is(FaultKind::kKill) && !request.role.empty())
       add("outage of " + request.role, timing.pace, request);
     // Retries and error paths between components are the likeliest to be wrong, and other faults mask them.
     const bool loses_replies =
-        request.shape == "lose-reply" && (request.target == "all" || !request.role.empty());
+        request.is(FaultShape::kRequestLoseReply) && (request.target == "all" || !request.role.empty());
     if (loses_replies) request.figures[std::string(kShareKey)] = 500;
     if (loses_replies || request.reject)
       add(fmt::format("{} from {}", label_of(request), request.role), timing.pace + seconds(1), request);

@@ -19,7 +19,7 @@ double weight_of_target(const std::string& target) {
 
 /// Under it, other faults cannot be verified, or a restarted node cannot start.
 bool stands_alone(const FaultRequest& request) {
-  return request.shape == "throttle" || fault_traits(request.fault).kind == FaultKind::kMemory;
+  return request.is(FaultShape::kPacketsThrottle) || fault_traits(request.fault).kind == FaultKind::kMemory;
 }
 
 /// Their probes would measure each other, and a node has one clock and one disk.
@@ -95,8 +95,9 @@ Duration Composer::draw_length(const FaultRequest& request) {
       break;
   }
   const bool may_exit = fault_traits(request.fault).shape(request.shape).may_restart_node();
-  return may_exit && request.shape != "short-write" ? milliseconds(600)
-                                                    : rounded(std::min(pace, 3.0) * (1 + rng_.unit()));
+  return may_exit && !request.is(FaultShape::kDiskShortWrite)
+             ? milliseconds(600)
+             : rounded(std::min(pace, 3.0) * (1 + rng_.unit()));
 }
 
 std::optional<FaultEvent> Composer::draw(const std::function<bool(const FaultRequest&)>& fits) {
@@ -120,13 +121,15 @@ std::optional<FaultEvent> Composer::draw(const std::function<bool(const FaultReq
   FaultRequest& request = event.request;
   if (fault_traits(request.fault).kind == FaultKind::kRequest && !request.shape.empty()) {
     // With every reply lost, no caller would get beyond the first step of a transaction.
-    if (request.shape != "hold") request.figures[std::string(kShareKey)] = rng_.chance(1, 2) ? 200 : 500;
-    if (request.shape == "delay") request.figures["delay"] = rounded(0.3 + 1.5 * rng_.unit()).ns();
-    request.messages.reply = request.shape == "delay" && rng_.chance(1, 2);
-    request.messages.silent = request.shape == "lose-reply" && rng_.chance(1, 4);
+    if (!request.is(FaultShape::kRequestHold))
+      request.figures[std::string(kShareKey)] = rng_.chance(1, 2) ? 200 : 500;
+    if (request.is(FaultShape::kRequestDelay))
+      request.figures["delay"] = rounded(0.3 + 1.5 * rng_.unit()).ns();
+    request.messages.reply = request.is(FaultShape::kRequestDelay) && rng_.chance(1, 2);
+    request.messages.silent = request.is(FaultShape::kRequestLoseReply) && rng_.chance(1, 4);
   }
   // Otherwise it lets writes go on for a second.
-  if (request.shape == "full") request.figures[std::string(kShareKey)] = 1000;
+  if (request.is(FaultShape::kDiskFull)) request.figures[std::string(kShareKey)] = 1000;
   return event;
 }
 
@@ -224,7 +227,7 @@ Events Composer::dense() {
       // A wrong clock or a short write harms only at rare moments, and every node has some. Only a restart
       // may show the harm.
       std::optional<FaultEvent> event = draw([&](const FaultRequest& request) {
-        const bool is_quiet = request.fault == "clock" || request.shape == "short-write";
+        const bool is_quiet = request.is(FaultKind::kClock) || request.is(FaultShape::kDiskShortWrite);
         return lane == 0 ? is_quiet && request.target == "all"
                          : lane == 2 || part_of(request) != Part::kCondition;
       });

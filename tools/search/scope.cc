@@ -257,7 +257,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
     setting.scope.low_rate = kLowRate;
   setting.scope.may_be_patient = std::ranges::all_of(setting.scope.bases, load_may_rise);
   const auto cuts_writes = [](const FaultRequest& request) {
-    return request.shape == "torn" || request.shape == "short-write";
+    return request.is(FaultShape::kPowerTorn) || request.is(FaultShape::kDiskShortWrite);
   };
   if (std::ranges::any_of(setting.scope.repertoire.requests, cuts_writes) && !has_own_workload(usual->plan) &&
       usual->plan.workload.value_size == 0)

@@ -46,7 +46,7 @@ std::string started_words(const RunEntry& entry) {
 
 std::string where_it_ran(const RunInfo& info) {
   if (info.environment.empty()) return "";
-  return info.environment == "sim" ? "simulator" : fmt::format("real ({})", escape_html(info.environment));
+  return info.is_simulated() ? "simulator" : fmt::format("real ({})", escape_html(info.environment));
 }
 
 std::string row(const RunEntry& entry) {

@@ -21,7 +21,7 @@ std::string searchable(const RunEntry& entry) {
     const RunInfo& info = *entry.info;
     text += fmt::format(" {} {} {} {} seed={}", info.name, info.protocol, info.environment, info.workload,
                         info.seed);
-    if (info.environment == "sim") text += " simulator";
+    if (info.is_simulated()) text += " simulator";
     for (const std::string& plant : info.plants) text += " " + plant;
   }
   return ascii_lower(std::move(text));

@@ -321,7 +321,8 @@ class Writer {
     std::vector<std::string> sentences;
     for (const FaultRecord& fault : faults_) {
       const std::string damage = describe_damage(fault);
-      const Duration when = fault.shape == "restore" ? fault.stop_asked.value_or(fault.from()) : fault.from();
+      const Duration when =
+          fault.is(FaultShape::kDiskRestore) ? fault.stop_asked.value_or(fault.from()) : fault.from();
       if (!damage.empty() && when <= headline_.time.value_or(when))
         sentences.push_back(fmt::format("At {}, a fault {}", short_moment(when), damage));
     }

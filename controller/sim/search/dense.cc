@@ -190,10 +190,10 @@ Blow draw_blow(Rng& rng, const Plan& plan, std::string_view victim, bool is_of_t
     request.target =
         one_of(rng, {"leader", "leader", "follower", "one", "one", "minority", "majority", "all", ""});
     if (!victim.empty() && (is_of_time || rng.chance(2, 3))) request.target = victim;
-    if (request.fault == "transfer" && request.target == "leader") request.target = "follower";
+    if (request.is(FaultKind::kTransfer) && request.target == "leader") request.target = "follower";
   } while (!is_within_guarantees(plan, request, /*power=*/true) ||
            !check_fault(at_node(request, NodeId(1)), plan.nodes).ok());
-  if (request.fault == "disk" || request.shape == "delay")
+  if (request.is(FaultKind::kDisk) || request.is(FaultShape::kPacketsDelay))
     request.figures["delay"] = whole_ms(unit * one_of(rng, {2, 3, 8}) / 4).ns();
   blow.length_max = unit * one_of(rng, {1, 8, 24, 40, 80}) / 16;
   // A message must be this old to come from an earlier term of the same leader.

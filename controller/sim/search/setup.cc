@@ -141,7 +141,7 @@ bool is_within_guarantees(const Plan& plan, const FaultRequest& request, bool po
   const ProtocolRow* protocol = find_protocol(plan.protocol);
   if (!check_powers(*protocol, request).ok()) return false;
   // What a lying disk has called durable, a power loss takes, and Raft counts on it (thesis 3.8).
-  if (request.shape == "lie" && power) return false;
+  if (request.is(FaultShape::kDiskLie) && power) return false;
   const FaultKind fault = fault_traits(request.fault).kind;
   // Without pre-vote a removed node stands for election for ever (thesis 4.2.3).
   if (fault == FaultKind::kMembers && is_set(plan, "pre-vote", "false")) return false;
@@ -149,9 +149,9 @@ bool is_within_guarantees(const Plan& plan, const FaultRequest& request, bool po
   if (fault != FaultKind::kClock || !is_set(plan, "read-mode", "lease")) return true;
   // A lease trusts that clocks drift little (thesis 6.4.1): standing still is no drift, and several faults in
   // force at once add up.
-  if (request.shape == "freeze") return false;
+  if (request.is(FaultShape::kClockFreeze)) return false;
   const bool trusts = is_set(plan, "clock-drift-max", "10ms");
-  return !trusts || (request.shape != "fast" && request.shape != "slow");
+  return !trusts || (!request.is(FaultShape::kClockFast) && !request.is(FaultShape::kClockSlow));
 }
 
 }  // namespace ordeal::sim

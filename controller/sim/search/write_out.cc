@@ -76,7 +76,8 @@ std::string target_by_name(const FaultRequest& request, const Op& start) {
   if (const Value* nodes = start.value.find("nodes"))
     return fmt::format("{}", fmt::join(names_in(*nodes), ","));
   const Value* cuts = start.value.find("cuts");
-  const bool two_sides = request.shape.empty() || request.shape == "isolate-one" || request.shape == "halves";
+  const bool two_sides = request.shape.empty() || request.is(FaultShape::kPartitionIsolateOne) ||
+                         request.is(FaultShape::kPartitionHalves);
   if (cuts == nullptr || !two_sides || cuts->as_list()->empty()) return request.target;
   return fmt::format("{}", fmt::join(smaller_side(*cuts->as_list()), ","));
 }

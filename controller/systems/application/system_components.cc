@@ -70,7 +70,8 @@ Status check_entry(const SystemDescription& system, const Roles& roles) {
 void spare_real_requests(Plan& plan) {
   if (plan.random_faults && are_application_defaults(plan.random_faults->kinds))
     std::erase_if(plan.random_faults->kinds, [](const std::string& kind) {
-      return kind == "request" || fault_traits(kind).is_change();
+      const FaultTraits& fault = fault_traits(kind);
+      return fault.kind == FaultKind::kRequest || fault.is_change();
     });
 }
 
@@ -89,7 +90,7 @@ Result<Application> application_of(const SystemDescription& system, const System
 
 Status check_upgrades(const Application& application, const Plan& plan) {
   if (!application.render || is_own_fault(plan, "upgrade")) return {};
-  if (plan.random_faults && std::ranges::count(plan.random_faults->kinds, "upgrade") > 0)
+  if (plan.random_faults && plan.random_faults->has(FaultKind::kUpgrade))
     return invalid_argument("an upgrade cannot be a random fault. Write it as an event of a plan");
   for (const auto& [path, request] : listed_faults(plan)) {
     if (fault_traits(request.fault).kind != FaultKind::kUpgrade) continue;

@@ -360,7 +360,7 @@ bool duplicates_packets(const Plan& plan) {
                                                 [&](const std::string& kind) { return forges(kind, true); }))
     return true;
   return std::ranges::any_of(listed_faults(plan), [&](const ListedFault& listed) {
-    return forges(listed.request.fault, listed.request.shape == "duplicate");
+    return forges(listed.request.fault, listed.request.is(FaultShape::kPacketsDuplicate));
   });
 }
 
