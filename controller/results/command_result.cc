@@ -51,22 +51,22 @@ struct JunitCases {
   }
 
   /// They take no time, because the run's case has all of it.
-  void add_rounds(std::string_view command, const std::string& name, const CommandResult& run, bool by_name) {
+  void add_rounds(std::string_view command, const std::string& name, const CommandResult& run) {
     // By RoundOutcome.
     const std::array elements = {"", run.exit_code == kExitUnknown ? "error" : "skipped", "failure"};
     std::set<std::string> names;
-    for (const RoundResult& round : by_name ? worst_first(run.rounds) : run.rounds) {
+    for (const RoundResult& round : worst_first(run.rounds)) {
+      // A round's name is the same with every seed, so a CI server can follow its case from run to run.
       // How often a name comes may depend on the seed, so its worst round stands for all.
-      if (by_name && !names.insert(round.name).second) continue;
+      const std::string& round_name = round.name.empty() ? round.fault : round.name;
+      if (!names.insert(round_name).second) continue;
       const RoundCells cells = round_cells(round);
       const bool is_known = has_only_known(round);
-      CommandResult result{
-          .name = by_name ? fmt::format("{}: {}", name, terminal_text(round.name))
-                          : fmt::format("{}: round {}, {}", name, round.number, terminal_text(round.fault)),
-          .verdict = cells.back(),
-          .summary = is_known ? "known: " + known_reasons(round) : round.why,
-          .seed = run.seed,
-          .report = run.report};
+      CommandResult result{.name = fmt::format("{}: {}", name, terminal_text(round_name)),
+                           .verdict = cells.back(),
+                           .summary = is_known ? "known: " + known_reasons(round) : round.why,
+                           .seed = run.seed,
+                           .report = run.report};
       for (std::size_t i = 0; i < cells.size(); ++i)
         result.text += fmt::format("{}: {}\n", kRoundColumns.at(i), cells.at(i));
       add(fmt::format("{}.rounds", command), result.name, {result, Duration()},
@@ -102,7 +102,7 @@ std::string results_json(std::string_view command, int exit_code, const ResultRe
          "\n";
 }
 
-std::string results_junit(std::string_view command, int exit_code, ResultRecord record, bool names_rounds) {
+std::string results_junit(std::string_view command, int exit_code, ResultRecord record) {
   int worst = kExitValid;
   for (const TimedResult& timed : record.results) worst = worst_exit(worst, timed.result.exit_code);
   // The file must never look better than the exit code.
@@ -122,7 +122,7 @@ std::string results_junit(std::string_view command, int exit_code, ResultRecord 
     const int code = timed.result.exit_code;
     // An inconclusive result is an error and not a skipped test, which CI systems would show as green.
     cases.add(command, name, timed, code == kExitValid ? "" : code == kExitInvalid ? "failure" : "error");
-    cases.add_rounds(command, name, timed.result, names_rounds);
+    cases.add_rounds(command, name, timed.result);
     length += timed.length;
   }
   const std::string counts =

@@ -54,9 +54,7 @@ struct ResultRecord {
 };
 
 [[nodiscard]] std::string results_json(std::string_view command, int exit_code, const ResultRecord& record);
-/// With `names_rounds`, a round's case is called by the round's name, which is the same in the next run.
-[[nodiscard]] std::string results_junit(std::string_view command, int exit_code, ResultRecord record,
-                                        bool names_rounds = false);
+[[nodiscard]] std::string results_junit(std::string_view command, int exit_code, ResultRecord record);
 /// Writes a result that stands if the command is killed. An older file would pass for the new result.
 [[nodiscard]] Status begin_junit(std::string_view command, const std::filesystem::path& file);
 

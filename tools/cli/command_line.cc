@@ -45,18 +45,15 @@ void finish_command(CLI::App& command, bool gives_verdict, ResultOptions& result
                    "Print the result as JSON, and send all other output to standard error.");
   if (name == "compare") return;  // It has no test that could fail.
   const auto is_named = [](const std::string& text) { return text.empty() ? "is empty" : ""; };
-  CLI::Option* junit =
-      add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
-          ->check(is_named);
+  add_value(command, "--junit", "FILE", results.junit, "Write the result to FILE as JUnit XML.")
+      ->check(is_named);
   if (name != "run" && name != "races" && name != "check" && name != "search" && name != "merge") return;
   add_value(command, "--summary", "FILE", results.summary,
             "Write the result to FILE as Markdown, for the page of a CI job.")
       ->check(is_named);
   if (name == "search") return;  // Its cases are problems.
-  command
-      .add_flag("--junit-names", results.junit_names,
-                "Call each round's JUnit case by the round's name, which is the same in every run.")
-      ->needs(junit);
+  // It changes nothing, so the help leaves it out.
+  command.add_flag("--junit-names")->group("");
 }
 
 std::vector<std::string_view> command_names(const CLI::App& app) {

@@ -121,7 +121,7 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
   const HelpGroup output = {
       "Output",
       {"--store", "--no-store", "--hashes", "--verbose", "--log-stderr", "--log-net-send", "--log-net-recv",
-       "--metrics", "--metrics-wait", "--json", "--junit", "--junit-names", "--summary"}};
+       "--metrics", "--metrics-wait", "--json", "--junit", "--summary"}};
   if (command == "run" || command == "sim") {
     return {
         {"Seeds",

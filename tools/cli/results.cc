@@ -72,8 +72,7 @@ int run_and_write_files(std::string_view command, const ResultOptions& options,
   const ResultRecord& record = result_record();
   if (!options.summary.empty())
     write(options.summary, results_markdown(record.command_or(command), code, record));
-  if (!options.junit.empty())
-    write(options.junit, results_junit(record.command_or(command), code, record, options.junit_names));
+  if (!options.junit.empty()) write(options.junit, results_junit(record.command_or(command), code, record));
   return code;
 }
 

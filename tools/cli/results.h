@@ -31,8 +31,7 @@ void print_error(std::string_view command, std::string_view message);
 
 struct ResultOptions {
   bool json = false;
-  std::string junit;  ///< file; empty: none
-  bool junit_names = false;
+  std::string junit;         ///< file; empty: none
   std::string summary = {};  ///< file; empty: none
 };
 

@@ -138,7 +138,7 @@ TEST(RoundsOutput, JunitCanFollowARoundByItsName) {
   report::RunInfo info;
   info.name = "shop";
   const auto junit = [&] {
-    return report::results_junit("run", 2, {{{report::result_of(info, verdict, ""), seconds(1)}}}, true);
+    return report::results_junit("run", 2, {{{report::result_of(info, verdict, ""), seconds(1)}}});
   };
   EXPECT_THAT(junit(), HasSubstr(R"(tests="3" failures="1")"));
   EXPECT_THAT(junit(), HasSubstr(R"(name="shop: kill db")"));
@@ -154,7 +154,7 @@ TEST(RoundsOutput, JunitHasACaseForEachRound) {
     return report::results_junit("run", code, {{{report::result_of({}, verdict, ""), seconds(1)}}});
   };
   EXPECT_THAT(junit(1), HasSubstr(R"(tests="4" failures="2" errors="0")"));
-  EXPECT_THAT(junit(1), HasSubstr("round 3, kill &lt;redis&gt;"));
+  EXPECT_THAT(junit(1), HasSubstr(": kill &lt;redis&gt;\""));
   verdict.rounds.pop_back();
   EXPECT_THAT(junit(0), HasSubstr(R"(tests="3" failures="0" errors="0" time="1.000" skipped="1")"));
   EXPECT_THAT(junit(0), HasSubstr(R"(<skipped message="the load ended first">)"));
