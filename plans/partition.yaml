@@ -11,4 +11,4 @@ faults:
     targets: [leader, leader, follower, minority, one]
     gap: [500ms, 1500ms]
     duration: [2s, 4s]
-expect: {operations: 2000, faults: 6}
+expect: {operations: 2000}

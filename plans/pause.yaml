@@ -11,4 +11,4 @@ faults:
     targets: [leader, leader, follower, minority, majority, one]
     gap: [500ms, 1500ms]
     duration: [1s, 4s]
-expect: {operations: 2000, faults: 6}
+expect: {operations: 2000}

@@ -10,7 +10,13 @@ client: {operation_timeout: 1s}
 faults:
   random:
     kinds: [kill, kill, power, partition, pause, packets, clock, clock, disk, request]
-    shapes: [isolate-one, isolate-one, one-way, bridge]
+    shapes:
+      partition: [isolate-one, isolate-one, one-way, bridge]
+      power: [plain]
+      packets: [delay, loss, duplicate, reorder, throttle, clog]
+      clock: [jump-forward, jump-back, fast, slow, freeze]
+      disk: [slow, full, sync-error]
+      request: [lose-reply]
     targets: [leader, leader, leader, follower, follower, all]
     gap: [500ms, 3s]
     duration: [100ms, 1500ms]
@@ -21,7 +27,7 @@ faults:
     - {when: node-started, at: 12s, after: 50ms, for: 100ms, fault: kill, target: that-node}
     - {when: node-started, at: 20s, after: 150ms, for: 100ms, fault: power, target: that-node}
     - {when: leader-elected, at: 16s, for: 100ms, fault: kill, target: that-node}
-    # The shapes that random faults leave out.
+    # The other shapes, with values that suit this load.
     - {at: 2s, every: 9s, for: 1500ms, fault: disk, shape: short-write, target: all}
     - {at: 5s, every: 9s, for: 1s, fault: disk, shape: error, share: 2%, target: one}
     - {at: 7s, every: 9s, for: 1s, fault: request, shape: delay, delay: 600ms, share: 10%, target: leader}

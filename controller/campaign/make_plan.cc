@@ -1,7 +1,9 @@
 #include "controller/campaign/make_plan.h"
 
+#include "common/text_parts.h"
 #include "common/user_text.h"
 #include "common/yaml/document.h"
+#include "controller/campaign/random_defaults.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/env/application/application.h"
 #include "controller/plan/expectations.h"
@@ -31,7 +33,6 @@
 #include <cerrno>
 #include <filesystem>
 #include <random>
-#include <sstream>
 
 namespace ordeal::campaign {
 namespace {
@@ -51,13 +52,6 @@ Result<std::string> read_plan_text(const std::string& path) {
                           text.error().message);
 }
 
-std::vector<std::string> split_commas(const std::string& text) {
-  std::vector<std::string> parts;
-  std::istringstream stream(text);
-  for (std::string part; std::getline(stream >> std::ws, part, ',');) parts.push_back(part);
-  return parts;
-}
-
 /// --nemesis none, or a list of kinds that replaces the plan's random ones.
 void choose_nemesis(const std::string& text, Plan& plan) {
   plan.fault_events.clear();
@@ -68,7 +62,7 @@ void choose_nemesis(const std::string& text, Plan& plan) {
     return;
   }
   if (!plan.random_faults) plan.random_faults = default_plan().random_faults;
-  plan.random_faults->kinds = split_commas(text);
+  plan.random_faults->kinds = split_at<std::string>(text, ", ");
   plan.random_faults->outage = Duration();
   plan.random_faults->overtime = false;
 }
@@ -111,18 +105,6 @@ void adapt_expectations(const PlanOptions& options, const std::string& given, Pl
   } else if (options.nemesis || !plan_says(given, "expect.faults")) {
     plan.expect_faults = faults_expected(plan);  // Those of the file are not asked for any more.
   }
-}
-
-/// Only an application's default plan gets long outages, and only its default time limit grows for them.
-void add_long_outages(const PlanOptions& options, const std::string& system_plan, Plan& plan) {
-  if (!plan.random_faults || options.nemesis || plan.system.is_attached) return;
-  RandomFaults& random = *plan.random_faults;
-  if (!random.in_rounds || !random.follows_dependencies) return;
-  if (!plan_says(system_plan, "faults.random.outage") && random.has(FaultKind::kKill))
-    random.outage = kUsualOutage;
-  if (!plan_says(system_plan, "faults.random.overtime"))
-    random.overtime =
-        random.outage > Duration() && !options.time_limit && plan.time_limit == kApplicationTimeLimit;
 }
 
 /// The plays take the place of the load and of the faults.
@@ -301,10 +283,10 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     return says(path) || (options.nemesis && path == "faults.random.kinds");
   });
   const std::string& written = made->given.empty() ? *system_plan : made->given;
-  if (plan.random_faults && (made->given.empty() || options.nemesis) &&
-      !plan_says(written, "faults.random.rounds"))
-    plan.random_faults->in_rounds = can_play_random_rounds(plan);
-  if (made->given.empty()) add_long_outages(options, *system_plan, plan);
+  // The plan of a stored run is complete, so today's defaults must not change its schedule.
+  const bool is_stored = !options.nemesis && std::filesystem::path(options.plan_file).filename() ==
+                                                 report::file_names::kPlanExecuted;
+  if (!is_stored) complete_rounds(options, *system_plan, *made);
   adapt_expectations(options, written, plan);
   adapt_keys(options, made->given, plan);
   if (!says("workload.mix")) fit_mix_to_protocol(plan);
@@ -324,6 +306,8 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     if (Status status = load_system_of(system, options, *made); !status.ok()) return status.error();
     adapt_expectations(options, written, plan);  // A rolling fault has a step for each of the system's nodes.
   }
+  if (is_stored) restore_stored_shapes(plan);
+  complete_shapes(system, plan);
   const Status chosen = plays_races(plan) ? fit_to_races(options, made->given, plan)
                                           : choose_rounds(options.only, options.skip, plan);
   return chosen.ok() ? std::move(made) : chosen.error();

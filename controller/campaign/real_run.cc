@@ -296,14 +296,28 @@ class Campaign {
                      [&] { recorder_->progress(summary_.progress, os::monotonic_now()); });
   }
 
+  /// Leaves out the shapes that these nodes cannot get.
+  Status fit_faults(Plan& plan, const env::Cluster& cluster) const {
+    const bool picks_shapes = plan.random_faults && !plan.random_faults->other_shapes.empty();
+    if (!picks_shapes && !env::strikes_programs(plan)) return {};
+    const bool has_agents = !system_kind(plan).runs_on_pipes;
+    // An agent does not know what it cannot do to a node that somebody else has started.
+    if (!has_agents || !options_.attach.empty()) {
+      const Result<env::FaultSupport> support = ask_faults(options_);
+      if (!support.ok()) return support.error();
+      support->leave_out_impossible(plan);
+    }
+    return has_agents ? env::fit_faults_to_nodes(cluster, plan) : Status();
+  }
+
   /// Starts the clients that are processes of their own.
   Result<ClientHosting> prepare_load(Plan& plan, const env::Connection& connection, env::Cluster& cluster) {
     if (env::strikes_programs(plan)) {
       if (Status tracked = env::begin_tracking_writes(cluster); !tracked.ok()) return tracked.error();
-      const Result<std::string> left_out = env::fit_faults_to_nodes(cluster, plan);
-      if (!left_out.ok()) return left_out.error();
-      if (!left_out->empty()) observer_.note(NoteKind::kSetup, "note: " + *left_out);
     }
+    if (Status fitted = fit_faults(plan, cluster); !fitted.ok()) return fitted.error();
+    if (const std::string left_out = env::left_out_text(plan); !left_out.empty())
+      observer_.note(NoteKind::kSetup, "note: " + left_out);
     if (verdict::effects_needed(plan, options_.system->has_peer_traffic()).peer_traffic) {
       if (Status covered = env::cover_further_addresses(cluster); !covered.ok()) return covered.error();
     }

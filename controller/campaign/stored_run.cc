@@ -1,6 +1,7 @@
 #include "controller/campaign/stored_run.h"
 
 #include "checkers/driver/models.h"
+#include "controller/campaign/random_defaults.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
@@ -70,6 +71,7 @@ std::optional<Plan> executed_plan(const fs::path& run) {
   if (!plan.ok()) return std::nullopt;
   // A built-in workload is stored with its options, and the system's own of the same name has none.
   plan->system.replaces_workload = names_external_workload(*plan) && !plan_says(*text, "workload.keys");
+  restore_stored_shapes(*plan);
   return *std::move(plan);
 }
 

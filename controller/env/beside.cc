@@ -4,6 +4,7 @@
 #include "controller/env/fault_support.h"
 #include "controller/env/wire/agent_wire.h"
 #include "controller/plan/listed_faults.h"
+#include "nemesis/faults/disk.h"
 #include "nemesis/faults/traits.h"
 #include "nemesis/shim/record.h"
 #include "os/clocks.h"
@@ -96,24 +97,21 @@ std::vector<std::string> shim_environment(const std::string& library, const Node
 std::vector<std::string> file_call_environment(const ClusterOptions& options, bool own_disk) {
   if (options.plan == nullptr || os::variable(os::kFileCallsVariable) == "off") return {};
   const Plan& plan = *options.plan;
-  const auto has_shape = [&](std::string_view shape) {
-    return std::ranges::any_of(listed_faults(plan), [&](const ListedFault& fault) {
-      return fault_traits(fault.request.fault).kind == FaultKind::kDisk && fault.request.shape == shape;
-    });
+  const std::vector<FaultRequest> faults = possible_faults(plan);
+  const auto has_shape = [&](FaultShape shape) {
+    return std::ranges::any_of(faults, [&](const FaultRequest& fault) { return fault.is(shape); });
   };
-  const bool reads =
-      has_shape("read-error") || std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
-        return event.trigger && event.trigger->point.call == "read";
-      });
+  const bool reads = has_shape(FaultShape::kDiskReadError) ||
+                     std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
+                       return event.trigger && event.trigger->point.call == "read";
+                     });
   // These also work without the listener, but then a full disk cuts no write, a failed sync drops no data,
   // and a loss misses more.
-  const bool may_fail =
-      has_shape("full") || has_shape("sync-error") ||
-      (plan.random_faults && std::ranges::any_of(plan.random_faults->kinds, [](const std::string& kind) {
-         return fault_traits(kind).may_fill_disk;
-       }));
+  const bool may_fail = has_shape(FaultShape::kDiskFull) || has_shape(FaultShape::kDiskSyncError);
   const bool emulates_power = !own_disk && may_lose_power(plan);
-  if (!options.lists_file_calls && !find_file_call_fault(plan) && !may_fail && !emulates_power) return {};
+  if (!options.lists_file_calls && std::ranges::none_of(faults, needs_file_calls) && !may_fail &&
+      !emulates_power)
+    return {};
   const bool sends =
       options.lists_sends || std::ranges::any_of(plan.fault_events, [](const FaultEvent& event) {
         return event.trigger && event.trigger->kind == NodeEventKind::kNetCall;
@@ -187,7 +185,7 @@ Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan) {
   return {};
 }
 
-Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
+Status fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
   const std::vector<HttpAnswer> answers = fetch_now(to_each_agent(cluster, "GET", "/capabilities"));
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const NodeId node = cluster.endpoints()[i].node;
@@ -195,7 +193,7 @@ Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan) {
     if (!support.ok()) return answer_error(answers[i], node);
     if (Status fits = fit_faults_to_node(*std::move(support), node, plan); !fits.ok()) return fits.error();
   }
-  return left_out_text(plan);
+  return {};
 }
 
 Status cover_further_addresses(Cluster& cluster) {

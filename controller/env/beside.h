@@ -51,9 +51,8 @@ struct AgentFiles {
 [[nodiscard]] Status make_data_durable(const Cluster& cluster);
 
 /// Leaves out the random faults that the agents cannot inject into the programs that run now, which may have
-/// come from an image or a script. Gives a sentence on that, or nothing. kInvalidArgument: the plan cannot do
-/// without such a fault.
-[[nodiscard]] Result<std::string> fit_faults_to_nodes(const Cluster& cluster, Plan& plan);
+/// come from an image or a script. kInvalidArgument: the plan cannot do without such a fault.
+[[nodiscard]] Status fit_faults_to_nodes(const Cluster& cluster, Plan& plan);
 /// The same for one node, whose agent has answered with `support`.
 [[nodiscard]] Status fit_faults_to_node(FaultSupport support, NodeId node, Plan& plan);
 

@@ -5,9 +5,11 @@
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
+#include "nemesis/faults/disk.h"
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/traits.h"
 #include "nemesis/shim/linkage.h"
+#include "os/file_call_filter.h"
 #include "os/json.h"
 #include "os/loop_disk.h"
 #include "os/process.h"
@@ -152,17 +154,10 @@ void FaultSupport::limit_to_programs(const std::vector<std::string>& programs) {
 
 void FaultSupport::leave_out_impossible(Plan& plan) const {
   if (!plan.random_faults) return;
-  RandomFaults& random = *plan.random_faults;
-  for (const std::string& kind : random.kinds) {
-    const std::vector<FaultRequest> requests = fitting_requests(random, kind, plan.nodes);
-    const auto can_run = [&](const FaultRequest& request) { return check(kind, request.shape).ok(); };
-    if (std::ranges::none_of(requests, can_run)) continue;
-    for (const FaultRequest& request : requests) {
-      const std::pair shape(kind, request.shape);
-      if (!can_run(request) && std::ranges::count(random.left_out, shape) == 0)
-        random.left_out.push_back(shape);
-    }
-  }
+  const bool can_listen = file_calls.ok() && os::variable(os::kFileCallsVariable) != "off";
+  leave_out_shapes(*plan.random_faults, plan.nodes, [&](const FaultRequest& request) {
+    return check(request.fault, request.shape).ok() && (can_listen || !needs_file_calls(request));
+  });
 }
 
 Status FaultSupport::check(std::string_view fault, std::string_view shape) const {
@@ -213,7 +208,7 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   }
   Plan fitted = plan;
   leave_out_impossible(fitted);
-  return find_problem_of_place(
+  std::optional<PlanProblem> problem = find_problem_of_place(
       fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
         if (find_fault(fault, shape) == nullptr || is_own_fault(plan, fault)) {
           if (runs_commands) return std::nullopt;
@@ -223,6 +218,16 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
         const Status possible = check(fault, shape);
         return possible.ok() ? std::nullopt : std::optional(possible.error().message);
       });
+  if (problem) return problem;
+  const std::vector<FaultRequest> requests = possible_faults(fitted);
+  if (const auto fault = std::ranges::find_if(requests, needs_file_calls);
+      fault != requests.end() && !file_calls.ok()) {
+    return PlanProblem{
+        "faults.random.shapes",
+        fmt::format("has {} {}, which cannot be done here, because Ordeal cannot follow file calls: {}",
+                    fault->fault, fault->shape, file_calls.error().message)};
+  }
+  return std::nullopt;
 }
 
 Result<FaultSupport> parse_fault_support(std::string_view body) {

@@ -191,13 +191,18 @@ Plan with_example_names(Plan plan) {
   return plan;
 }
 
+bool aims_at_connections(const RandomFaults& random, FaultKind kind) {
+  return random.follows_dependencies &&
+         (kind == FaultKind::kPartition || kind == FaultKind::kPackets || kind == FaultKind::kRequest);
+}
+
 std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles, const Dependencies& dependencies) {
-  ORDEAL_CHECK(plan.random_faults.has_value());
+  ORDEAL_CHECK(plan.random_faults && plan.random_faults->follows_dependencies);
   const RandomFaults& random = plan.random_faults.value();
   std::vector<FaultRequest> deck;
   for (const std::string& kind : random.kinds) {
     const FaultKind drawn = fault_traits(kind).kind;
-    if (drawn == FaultKind::kPartition || drawn == FaultKind::kPackets || drawn == FaultKind::kRequest) {
+    if (aims_at_connections(random, drawn)) {
       add_network_faults(kind, dependencies, deck);
       if (drawn == FaultKind::kRequest) add_provider_faults(kind, stand_ins_of(plan), dependencies, deck);
       continue;

@@ -44,4 +44,7 @@ using Dependencies = std::set<std::pair<std::string, std::string>>;
 [[nodiscard]] std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles,
                                                 const Dependencies& dependencies);
 
+/// Whether random faults of this kind go to each connection between two roles, with shapes of their own.
+[[nodiscard]] bool aims_at_connections(const RandomFaults& random, FaultKind kind);
+
 }  // namespace ordeal

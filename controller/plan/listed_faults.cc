@@ -19,6 +19,18 @@ std::vector<ListedFault> listed_faults(const Plan& plan) {
   return listed;
 }
 
+std::vector<FaultRequest> possible_faults(const Plan& plan) {
+  std::vector<FaultRequest> all = plan.standing_faults;
+  all.reserve(all.size() + plan.fault_events.size());
+  for (const FaultEvent& event : plan.fault_events) all.push_back(event.request);
+  if (!plan.random_faults) return all;
+  for (const std::string& kind : plan.random_faults->kinds) {
+    for (FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes))
+      all.push_back(std::move(request));
+  }
+  return all;
+}
+
 bool has_changes(const Plan& plan) {
   std::vector<std::string> kinds = plan.random_faults.value_or(RandomFaults()).kinds;
   for (const ListedFault& listed : listed_faults(plan)) kinds.push_back(listed.request.fault);

@@ -17,6 +17,8 @@ struct ListedFault {
 
 /// Standing faults come first. Random faults are not listed.
 [[nodiscard]] std::vector<ListedFault> listed_faults(const Plan& plan);
+/// Those that the plan lists, and those that its random faults may pick.
+[[nodiscard]] std::vector<FaultRequest> possible_faults(const Plan& plan);
 /// Of any kind, random ones too.
 [[nodiscard]] bool has_faults(const Plan& plan);
 

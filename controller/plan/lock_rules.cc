@@ -2,6 +2,7 @@
 
 #include "controller/clients/lock/options.h"
 #include "controller/plan/common_rules.h"
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"
@@ -13,19 +14,6 @@
 
 namespace ordeal {
 namespace {
-
-/// Those that the plan lists, and those that it may draw.
-std::vector<FaultRequest> possible_faults(const Plan& plan) {
-  std::vector<FaultRequest> all = plan.standing_faults;
-  all.reserve(all.size() + plan.fault_events.size());
-  for (const FaultEvent& event : plan.fault_events) all.push_back(event.request);
-  if (!plan.random_faults) return all;
-  for (const std::string& kind : plan.random_faults->kinds) {
-    for (FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes))
-      all.push_back(std::move(request));
-  }
-  return all;
-}
 
 /// What a plan's faults do to the things that a lock relies on.
 struct LockHazards {

@@ -2,6 +2,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/plan.h"
+#include "controller/plan/round_rules.h"
 #include "controller/plan/sim_section.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/catalog.h"
@@ -147,6 +148,27 @@ std::string policy_part(const ClientPolicy& policy) {
   return out;
 }
 
+std::string shapes_text(const RandomFaults& random) {
+  if (random.other_shapes.empty()) return list(random.shapes);
+  std::string text = "{partition: " + list(random.shapes);
+  for (auto [kind, shapes] : random.other_shapes) {
+    std::ranges::replace(shapes, std::string(), std::string(kPlainShape));
+    text += fmt::format(", {}: {}", kind, list(shapes));
+  }
+  return text + "}";
+}
+
+/// Each key that could get another default is stated, so that the plan keeps its schedule.
+std::string random_rounds_part(const Plan& plan, const RandomFaults& random) {
+  std::string out;
+  if (random.in_rounds || can_play_random_rounds(plan))
+    out += fmt::format("    rounds: {}\n", random.in_rounds);
+  if (random.follows_dependencies)
+    out += fmt::format("    dependencies: true\n    outage: {}\n    overtime: {}\n",
+                       print_duration(random.outage), random.overtime);
+  return out;
+}
+
 std::string faults_part(const Plan& plan) {
   if (!has_faults(plan)) return "faults: {}\n";
   std::string out = plan.packets_by_tc ? "faults:\n  packets: tc\n" : "faults:\n";
@@ -162,13 +184,10 @@ std::string faults_part(const Plan& plan) {
         "    targets: {}\n"
         "    gap: {}\n"
         "    duration: {}\n",
-        list(random.kinds), list(random.shapes), list(random.targets), range(random.gap_min, random.gap_max),
+        list(random.kinds), shapes_text(random), list(random.targets), range(random.gap_min, random.gap_max),
         range(random.duration_min, random.duration_max));
     if (random.overlap != 1) out += fmt::format("    overlap: {}\n", random.overlap);
-    if (random.in_rounds) out += "    rounds: true\n";
-    if (random.follows_dependencies) out += "    dependencies: true\n";
-    if (random.outage > Duration()) out += fmt::format("    outage: {}\n", print_duration(random.outage));
-    if (random.overtime) out += "    overtime: true\n";
+    out += random_rounds_part(plan, random);
     if (!random.role.empty()) out += fmt::format("    role: {}\n", quoted_yaml(random.role));
     for (auto [key, names] : {std::pair("only", random.only), std::pair("skip", random.skip)}) {
       std::ranges::transform(names, names.begin(), quoted_yaml);

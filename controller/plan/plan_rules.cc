@@ -131,6 +131,26 @@ Problem check_client(const ClientPlan& client) {
                   print_duration(client.attempt_timeout), print_duration(client.operation_timeout))};
 }
 
+Problem check_other_shapes(const RandomFaults& random) {
+  for (const auto& [kind, shapes] : random.other_shapes) {
+    const std::string path = "faults.random.shapes." + kind;
+    if (Problem problem = check_name_known("faults.random.shapes", kind, fault_names())) return problem;
+    if (shapes.empty()) return PlanProblem{path, "is empty. List a shape, or remove it"};
+    std::vector<std::string_view> allowed = shapes_drawn(fault_traits(kind).kind);
+    std::ranges::replace(allowed, std::string_view(), kPlainShape);
+    for (const std::string& shape : shapes) {
+      const ShapeTraits* known = fault_traits(kind).find_shape(shape);
+      if (known != nullptr && known->draw == FaultDraw::kOnRequest)
+        return PlanProblem{
+            path,
+            fmt::format("has {}, which a correct system need not survive. Write it as an event", shape)};
+      if (Problem problem = check_name_known(path, shape.empty() ? std::string(kPlainShape) : shape, allowed))
+        return problem;
+    }
+  }
+  return std::nullopt;
+}
+
 Problem check_random(const RandomFaults& random, const Plan& plan) {
   if (random.kinds.empty())
     return PlanProblem{"faults.random.kinds",
@@ -146,6 +166,7 @@ Problem check_random(const RandomFaults& random, const Plan& plan) {
     if (Problem problem = check_name_known("faults.random.shapes", shape, Partition().shapes()))
       return problem;
   }
+  if (Problem problem = check_other_shapes(random)) return problem;
   for (const std::string& target : random.targets) {
     const auto size = target_size(target, plan.nodes);
     if (!size.ok() && names_nodes(target) && !targets_clients(target)) {

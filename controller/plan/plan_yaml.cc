@@ -130,13 +130,27 @@ void read_lock(const YamlNode& node, const std::string& path, LockPlan& lock) {
             duration_field("retry_delay", lock.retry_delay)});
 }
 
+/// A list has the shapes of partitions, and a map those of any kind.
+void read_shapes(const YamlNode& node, const std::string& path, RandomFaults& random) {
+  if (!node.is_map()) return list_field("shapes", random.shapes, read_text).second(node, path);
+  for (const YamlNode& member : members_of(node, path)) {
+    std::vector<std::string> shapes = read_texts(member, path + "." + member.key);
+    if (fault_traits(member.key).kind == FaultKind::kPartition) {
+      random.shapes = std::move(shapes);
+      continue;
+    }
+    std::ranges::replace(shapes, std::string(kPlainShape), std::string());
+    random.other_shapes[member.key] = std::move(shapes);
+  }
+}
+
 void read_random(const YamlNode& node, const std::string& path, RandomFaults& random) {
   random.kinds = {"partition", "kill", "pause"};
   random.shapes = {"isolate-one", "halves", "majority-ring", "bridge", "one-way", "random"};
   random.targets = {"leader", "follower", "minority", "one"};
   read_map(
       node, path,
-      {list_field("kinds", random.kinds, read_text), list_field("shapes", random.shapes, read_text),
+      {list_field("kinds", random.kinds, read_text), part_field("shapes", random, read_shapes),
        list_field("targets", random.targets, read_target), range_field("gap", random.gap_min, random.gap_max),
        range_field("duration", random.duration_min, random.duration_max),
        integer_field("overlap", random.overlap), text_field("role", random.role),

@@ -59,6 +59,10 @@ Error as_flag(Error error) {
   return error;
 }
 
+bool is_simulated(const FaultRequest& request) {
+  return fault_traits(request.fault).shape(request.shape).is_simulated();
+}
+
 /// Whether simulated machines have what the plan strikes.
 Status check_simulated(const Plan& plan) {
   const auto refuse = [](std::string_view where, std::string_view fault, std::string_view shape) {
@@ -70,8 +74,7 @@ Status check_simulated(const Plan& plan) {
     const FaultRequest& request = listed.request;
     if (!request.to.empty() || request.reject)
       return refuse(listed.path + ".fault", kind_and_remote(request), "");
-    if (!fault_traits(request.fault).shape(request.shape).is_simulated())
-      return refuse(listed.path + ".fault", request.fault, request.shape);
+    if (!is_simulated(request)) return refuse(listed.path + ".fault", request.fault, request.shape);
   }
   if (const auto place = find_place_target(plan))
     return invalid_argument(
@@ -79,16 +82,18 @@ Status check_simulated(const Plan& plan) {
   if (const auto fault = find_file_call_fault(plan))
     return refuse(fault->path + ".fault", fault->request.fault, "with `files`, `share` or `calls`");
   if (!plan.random_faults) return {};
-  for (const std::string& kind : plan.random_faults->kinds) {
-    for (const FaultRequest& request : fitting_requests(*plan.random_faults, kind, plan.nodes)) {
-      if (!fault_traits(kind).shape(request.shape).is_simulated())
-        return refuse("faults.random.kinds", kind, request.shape);
-    }
+  for (const FaultRequest& request : possible_faults(with_simulated_shapes(plan))) {
+    if (!is_simulated(request)) return refuse("faults.random.kinds", request.fault, request.shape);
   }
   return {};
 }
 
 }  // namespace
+
+Plan with_simulated_shapes(Plan plan) {
+  if (plan.random_faults) leave_out_shapes(*plan.random_faults, plan.nodes, is_simulated);
+  return plan;
+}
 
 Result<Settings> Settings::read(const Plan& plan) {
   if (!system_kind(plan).can_be_simulated)

@@ -80,4 +80,7 @@ class Settings {
   std::optional<std::string> too_many_twins_;
 };
 
+/// Its random faults leave out the shapes that only real nodes can get.
+[[nodiscard]] Plan with_simulated_shapes(Plan plan);
+
 }  // namespace ordeal::sim

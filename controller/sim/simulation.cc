@@ -142,8 +142,9 @@ bool SimResult::counts() const {
          summary.progress.faults_verified >= kFaultsMin;
 }
 
-Result<SimResult> simulate(const Plan& plan, std::uint64_t seed, const SimOptions& options) {
-  if (Status status = check_plan(plan); !status.ok()) return status.error();
+Result<SimResult> simulate(const Plan& given, std::uint64_t seed, const SimOptions& options) {
+  if (Status status = check_plan(given); !status.ok()) return status.error();
+  const Plan plan = with_simulated_shapes(given);
   auto settings = Settings::read(plan);
   if (!settings.ok()) return settings.error();
   auto workload = make_workload(plan);

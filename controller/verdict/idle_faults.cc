@@ -2,6 +2,7 @@
 
 #include "common/byte_text.h"
 #include "controller/plan/expectations.h"
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/timeline/effects.h"
@@ -71,6 +72,29 @@ std::optional<std::string> missing_traffic(const std::vector<FaultRecord>& fault
       report::count_words(idle, "network fault", "network faults"));
 }
 
+bool kept_writes(const FaultRecord& fault) {
+  return std::ranges::any_of(totals_of(fault),
+                             [](const auto& node) { return node.second.find("kept_file") != nullptr; });
+}
+
+/// A loss with a shape is always emulated, and not every system can be. If random faults have picked it, a
+/// whole loss without a shape is evidence enough.
+std::vector<FaultRecord> without_missed_shapes(const Plan& plan, std::vector<FaultRecord> faults,
+                                               std::vector<Unchecked>& unchecked) {
+  const auto is_whole = [](const FaultRecord& fault) {
+    return fault.traits().loses_unsynced && fault.began && fault.shape.empty() && !kept_writes(fault);
+  };
+  const auto is_asked = [](const ListedFault& listed) { return listed.request.is(FaultKind::kPower); };
+  if (std::ranges::any_of(listed_faults(plan), is_asked) || std::ranges::none_of(faults, is_whole))
+    return faults;
+  const auto is_missed = [](const FaultRecord& fault) { return !fault.shape.empty() && kept_writes(fault); };
+  if (std::erase_if(faults, is_missed) > 0)
+    unchecked.push_back(
+        {"fault-without-effect",
+         "the power losses torn and strict, because their emulation could not discard all unsynced writes"});
+  return faults;
+}
+
 std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faults) {
   for (const FaultRecord& fault : faults) {
     for (const auto& [node, counters] : totals_of(fault)) {
@@ -86,7 +110,8 @@ std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faul
       return fmt::format(
           "the power loss at {} was emulated, and could not discard the unsynced writes to {} on {}. "
           "Emulation does not see io_uring, mapped data above 64 MiB, or a process that the node did not "
-          "start. For a real power loss, run as root with --env local, and without a shape",
+          "start. For a real power loss, run as root with --env local, and without a shape. For random "
+          "faults, that is `shapes: {{power: [plain]}}`",
           report::moment_words(fault.asked), report::value_words(*file), report::value_words(Value(node)));
     }
   }
@@ -211,7 +236,9 @@ EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_
 void judge_faults(const Plan& plan, bool has_peer_traffic, const std::vector<FaultRecord>& faults,
                   RunSummary& summary) {
   const EffectsNeeded needed = effects_needed(plan, has_peer_traffic);
-  for (VacuousReason& reason : missing_effects(faults, needed)) summary.vacuous.push_back(std::move(reason));
+  const std::vector<FaultRecord> whole =
+      needed.data_files ? without_missed_shapes(plan, faults, summary.unchecked) : faults;
+  for (VacuousReason& reason : missing_effects(whole, needed)) summary.vacuous.push_back(std::move(reason));
   count_effects(plan, needed.peer_traffic, faults, summary);
   require_own_faults(plan, faults, summary.vacuous);
 }

@@ -48,7 +48,9 @@ std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::stri
   if (find_fault(kind) == nullptr || random.own_targets.contains(std::string(kind)))
     return fitting_commands(random, std::string(kind), nodes);
   std::vector<std::string> shapes = random.shapes;
-  if (const FaultKind drawn = fault_traits(kind).kind; drawn != FaultKind::kPartition) {
+  if (const auto listed = random.other_shapes.find(std::string(kind)); listed != random.other_shapes.end()) {
+    shapes = listed->second;
+  } else if (const FaultKind drawn = fault_traits(kind).kind; drawn != FaultKind::kPartition) {
     const auto known = shapes_drawn(drawn);
     shapes.assign(known.begin(), known.end());
   }
@@ -68,6 +70,19 @@ std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::stri
     if (!taken && !takes_targets) add(shape, "");
   }
   return requests;
+}
+
+void leave_out_shapes(RandomFaults& random, std::uint32_t nodes,
+                      const std::function<bool(const FaultRequest&)>& can_run) {
+  for (const std::string& kind : random.kinds) {
+    const std::vector<FaultRequest> requests = fitting_requests(random, kind, nodes);
+    if (std::ranges::none_of(requests, can_run)) continue;
+    for (const FaultRequest& request : requests) {
+      const std::pair shape(kind, request.shape);
+      if (!can_run(request) && std::ranges::count(random.left_out, shape) == 0)
+        random.left_out.push_back(shape);
+    }
+  }
 }
 
 FaultSchedule::FaultSchedule(std::optional<RandomFaults> random, const std::vector<FaultEvent>& events,

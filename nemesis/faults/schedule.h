@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -19,11 +20,13 @@
 
 namespace ordeal {
 
+/// In a list of shapes, this stands for the fault without a shape, such as the usual power loss.
+inline constexpr std::string_view kPlainShape = "plain";
+
 /// Faults that are drawn from the seed. A name that stands twice in a list is drawn twice as often.
 struct RandomFaults {
   std::vector<std::string> kinds;
-  std::vector<std::string> shapes;   ///< of partitions, of other kinds all are drawn from; those that the
-                                     ///< cluster is too small for are left out
+  std::vector<std::string> shapes;   ///< of partitions; those that the cluster is too small for are left out
   std::vector<std::string> targets;  ///< those that fit the kind and the shape are drawn from
   Duration gap_min = seconds(1);  ///< calm, from the end of one fault (or the start of the load) to the next
   Duration gap_max = seconds(3);
@@ -48,6 +51,8 @@ struct RandomFaults {
   /// played.
   std::vector<std::string> only = {};
   std::vector<std::string> skip = {};
+  /// The shapes of the other kinds, by kind. One without a list gets all that the table marks as random.
+  std::map<std::string, std::vector<std::string>> other_shapes = {};
 
   [[nodiscard]] bool has(FaultKind kind) const;
 
@@ -58,6 +63,11 @@ struct RandomFaults {
 /// often as the lists weigh it. Empty: nothing fits. A kind that is not built in is a command fault.
 [[nodiscard]] std::vector<FaultRequest> fitting_requests(const RandomFaults& random, std::string_view kind,
                                                          std::uint32_t nodes);
+
+/// Keeps random faults from picking the shapes for which `can_run` is false. A kind that would have no shape
+/// left stays as it is, so that the check of the plan can say what is wrong with it.
+void leave_out_shapes(RandomFaults& random, std::uint32_t nodes,
+                      const std::function<bool(const FaultRequest&)>& can_run);
 
 /// A fault that a plan asks for: at a given time, or when something happens to a node.
 struct FaultEvent {

@@ -20,6 +20,7 @@ constexpr std::array kPartitionShapes{
     ShapeTraits{kPartitionBridge, "bridge", kEverywhere, kRandom, kKeepsRunning, ""},
     ShapeTraits{kPartitionOneWay, "one-way", kEverywhere, kRandom, kKeepsRunning, ""},
     ShapeTraits{kPartitionRandom, "random", kEverywhere, kRandom, kKeepsRunning, ""},
+    // `one-way` already picks one of these two.
     ShapeTraits{kPartitionInbound, "inbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
     ShapeTraits{kPartitionOutbound, "outbound", kEverywhere, kOnRequest, kKeepsRunning, ""},
 };
@@ -31,8 +32,8 @@ constexpr std::array kPauseShapes{
 };
 constexpr std::array kPowerShapes{
     ShapeTraits{kNone, "", kEverywhere, kRandom, kStops, "without power"},
-    ShapeTraits{kPowerTorn, "torn", kOnRealNodes, kOnRequest, kStops, "without power"},
-    ShapeTraits{kPowerStrict, "strict", kOnRealNodes, kOnRequest, kStops, "without power"},
+    ShapeTraits{kPowerTorn, "torn", kOnRealNodes, kRandom, kStops, "without power"},
+    ShapeTraits{kPowerStrict, "strict", kOnRealNodes, kRandom, kStops, "without power"},
 };
 constexpr std::array kClockShapes{
     ShapeTraits{kClockJumpForward, "jump-forward", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
@@ -40,7 +41,7 @@ constexpr std::array kClockShapes{
     ShapeTraits{kClockFast, "fast", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
     ShapeTraits{kClockSlow, "slow", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
     ShapeTraits{kClockFreeze, "freeze", kEverywhere, kRandom, kKeepsRunning, "on a skewed clock"},
-    ShapeTraits{kClockStrobe, "strobe", kOnRealNodes, kOnRequest, kKeepsRunning, "on a skewed clock"},
+    ShapeTraits{kClockStrobe, "strobe", kOnRealNodes, kRandom, kKeepsRunning, "on a skewed clock"},
 };
 constexpr std::array kPacketsShapes{
     ShapeTraits{kPacketsDelay, "delay", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
@@ -50,7 +51,7 @@ constexpr std::array kPacketsShapes{
     ShapeTraits{kPacketsReorder, "reorder", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
     ShapeTraits{kPacketsThrottle, "throttle", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
     ShapeTraits{kPacketsClog, "clog", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
-    ShapeTraits{kPacketsCorrupt, "corrupt", kEverywhere, kOnRequest, kKeepsRunning, "on an impaired network"},
+    ShapeTraits{kPacketsCorrupt, "corrupt", kEverywhere, kRandom, kKeepsRunning, "on an impaired network"},
 };
 constexpr std::array kDiskShapes{
     ShapeTraits{kDiskSlow, "slow", kEverywhere, kRandom, kKeepsRunning, "on a faulty disk"},
@@ -62,9 +63,9 @@ constexpr std::array kDiskShapes{
     ShapeTraits{kDiskTruncate, "truncate", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
     ShapeTraits{kDiskRestore, "restore", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
     ShapeTraits{kDiskDelete, "delete", kOnRealNodes, kOnRequest, kStops, "on a faulty disk"},
-    ShapeTraits{kDiskError, "error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
-    ShapeTraits{kDiskShortWrite, "short-write", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
-    ShapeTraits{kDiskReadError, "read-error", kOnRealNodes, kOnRequest, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskError, "error", kOnRealNodes, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskShortWrite, "short-write", kOnRealNodes, kRandom, kMayCrash, "on a faulty disk"},
+    ShapeTraits{kDiskReadError, "read-error", kOnRealNodes, kRandom, kMayCrash, "on a faulty disk"},
 };
 constexpr std::array kCpuShapes{
     ShapeTraits{kNone, "", kOnRealNodes, kRandom, kKeepsRunning, "CPU-throttled"},
@@ -74,8 +75,8 @@ constexpr std::array kGrayShapes{
     ShapeTraits{kGrayOneWayLoss, "one-way-loss", kEverywhere, kRandom, kKeepsRunning, ""},
     ShapeTraits{kGrayLargePackets, "large-packets", kEverywhere, kRandom, kKeepsRunning, ""},
     ShapeTraits{kGraySlowSync, "slow-sync", kEverywhere, kRandom, kKeepsRunning, ""},
-    ShapeTraits{kGraySlowCpu, "slow-cpu", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{kGrayFlakyRequests, "flaky-requests", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kGraySlowCpu, "slow-cpu", kOnRealNodes, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kGrayFlakyRequests, "flaky-requests", kOnRealNodes, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kTransferShapes{
     ShapeTraits{kNone, "", kEverywhere, kRandom, kKeepsRunning, ""},
@@ -95,15 +96,14 @@ constexpr std::array kDeletePodShapes{
 };
 constexpr std::array kRequestShapes{
     ShapeTraits{kRequestLoseReply, "lose-reply", kOnRealNodes, kRandom, kKeepsRunning, "losing replies"},
-    ShapeTraits{kRequestStatus, "status", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{kRequestDelay, "delay", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kRequestStatus, "status", kOnRealNodes, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kRequestDelay, "delay", kOnRealNodes, kRandom, kKeepsRunning, ""},
     ShapeTraits{kRequestRepeat, "repeat", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
-    ShapeTraits{kRequestHold, "hold", kOnRealNodes, kOnRequest, kKeepsRunning, ""},
+    ShapeTraits{kRequestHold, "hold", kOnRealNodes, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kDnsShapes{
     ShapeTraits{kDnsFail, "fail", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
-    ShapeTraits{kDnsNotFound, "not-found", kOnRealNodes, kOnRequest, kKeepsRunning,
-                "unable to look up names"},
+    ShapeTraits{kDnsNotFound, "not-found", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
     ShapeTraits{kDnsTimeout, "timeout", kOnRealNodes, kRandom, kKeepsRunning, "unable to look up names"},
     ShapeTraits{kDnsDelay, "delay", kOnRealNodes, kRandom, kKeepsRunning, ""},
 };

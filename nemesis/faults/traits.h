@@ -99,7 +99,8 @@ enum class FaultShape : std::uint8_t {
 /// Where a shape can be injected. A real environment may still lack what it needs (fault_support.h).
 enum class FaultRuns : std::uint8_t { kEverywhere, kInSimulator, kOnRealNodes, kOnPods, kNowhere };
 
-/// Whether random faults pick a shape. Picking a new one would change what every stored seed means.
+/// Whether random faults pick a shape. They pick all that a correct system must survive, which leaves out
+/// damaged files and repeated requests.
 enum class FaultDraw : std::uint8_t { kRandom, kOnRequest };
 
 /// What a shape does to the target's process.

@@ -70,7 +70,7 @@ std::vector<campaign::PlanOptions> variants_of(const campaign::PlanOptions& give
   return variants;
 }
 
-/// Each fault with the shapes that random faults take, and those that a correct system must survive too.
+/// Each fault with the shapes that random faults take, and with the directions that they leave to chance.
 std::vector<FaultRequest> requests_of(const std::string& kind, const RandomFaults& random, const Plan& base) {
   std::vector<FaultRequest> requests = fitting_requests(random, kind, base.nodes);
   const auto add = [&](const char* shape, const std::string& to) {
@@ -78,13 +78,9 @@ std::vector<FaultRequest> requests_of(const std::string& kind, const RandomFault
   };
   const FaultKind built_in =
       random.own_targets.contains(kind) ? FaultKind::kUnknown : fault_traits(kind).kind;
-  if (built_in == FaultKind::kPower) add("torn", "");
   for (const char* shape : {"inbound", "outbound"}) {
     if (built_in == FaultKind::kPartition && base.system.roles.empty())
       requests.push_back({kind, shape, "leader"});
-  }
-  for (const char* shape : {"error", "short-write", "read-error"}) {
-    if (built_in == FaultKind::kDisk) add(shape, "");
   }
   if (built_in == FaultKind::kRequest) {
     requests.clear();
@@ -124,6 +120,10 @@ void find_repertoire(const env::SearchScope& declared, Setting& setting) {
   const Plan& base = scope.bases.front();
   RandomFaults random = *default_plan().random_faults;
   random.targets = {"leader", "follower", "one", "majority", "all"};
+  // A search has few runs. These shapes mostly repeat another one, and `strict` fails only on some file
+  // systems.
+  random.left_out = {{"power", "strict"},  {"clock", "strobe"},        {"packets", "corrupt"},
+                     {"gray", "slow-cpu"}, {"gray", "flaky-requests"}, {"dns", "not-found"}};
   std::set<std::string> kinds;
   for (const FaultTraits& kind : fault_table()) {
     // To replace a pod takes longer than a whole round of a search.

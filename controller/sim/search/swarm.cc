@@ -159,13 +159,23 @@ bool has(const std::vector<const Kind*>& on, FaultKind fault) {
   return std::any_of(on.begin(), on.end(), [&](const Kind* kind) { return kind->fault == fault; });
 }
 
+/// A simulated node discards a corrupt packet, so that shape would only make loss twice as likely.
+std::vector<std::string_view> simulated_shapes(FaultKind kind) {
+  std::vector<std::string_view> names;
+  for (const ShapeTraits& shape : fault_traits(kind).shapes) {
+    if (shape.draw == FaultDraw::kRandom && shape.is_simulated() && shape.id != FaultShape::kPacketsCorrupt)
+      names.push_back(shape.name);
+  }
+  return names;
+}
+
 FaultRequest draw_request(Rng& rng, const Plan& plan, const std::vector<const Kind*>& on) {
   const bool power = has(on, FaultKind::kPower);
   for (;;) {
     const Kind& kind = *on[rng.below(on.size())];
     FaultRequest request;
     request.fault = fault_traits(kind.fault).name;
-    request.shape = rng.pick(shapes_drawn(kind.fault));
+    request.shape = rng.pick(simulated_shapes(kind.fault));
     request.target = rng.pick(kind.targets);
     if (is_within_guarantees(plan, request, power) && check_fault(request, plan.nodes).ok()) return request;
   }

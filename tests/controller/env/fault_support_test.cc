@@ -47,10 +47,11 @@ TEST(FaultSupport, RandomFaultsDrawOnlyWhatATracedProgramCanGet) {
   EXPECT_FALSE(support->find_problem(plan).has_value());
   support->limit_to_traced("db");
   support->leave_out_impossible(plan);
-  EXPECT_EQ(
-      left_out_text(plan),
-      "random faults leave out clock fast, clock slow, clock freeze, disk full, disk sync-error, disk lie, "
-      "disk unreadable, which cannot be injected here");
+  EXPECT_EQ(left_out_text(plan),
+            "random faults leave out clock fast, clock slow, clock freeze, clock strobe, disk full, disk "
+            "sync-error, "
+            "disk lie, disk unreadable, disk error, disk short-write, disk read-error, which cannot be "
+            "injected here");
   for (const FaultRequest& request : fitting_requests(*plan.random_faults, "disk", plan.nodes))
     EXPECT_EQ(request.shape, "slow");
   EXPECT_EQ(why_not(*support, "disk", "full"),
@@ -58,6 +59,23 @@ TEST(FaultSupport, RandomFaultsDrawOnlyWhatATracedProgramCanGet) {
   plan.random_faults->kinds = {"power"};
   EXPECT_THAT(support->find_problem(plan).value().message,
               HasSubstr("db is statically linked or written in Go: no disk"));
+}
+
+TEST(FaultSupport, RandomFaultsTearWritesOnlyWithTheListenerOfFileCalls) {
+  FaultSupport support;
+  support.kinds["power"].available = true;
+  const Plan usual = parse_plan("version: 1\nfaults: {random: {kinds: [power]}}", "plan").value();
+  Plan fitted = usual;
+  support.leave_out_impossible(fitted);
+  EXPECT_THAT(left_out_text(fitted), HasSubstr("leave out power torn, power strict, which"));
+  EXPECT_FALSE(support.find_problem(usual).has_value());
+  const Plan torn =
+      parse_plan("version: 1\nfaults: {random: {kinds: [power], shapes: {power: torn}}}", "plan").value();
+  EXPECT_THAT(support.find_problem(torn).value().message, HasSubstr("cannot follow file calls"));
+  support.file_calls = Status();
+  fitted = usual;
+  support.leave_out_impossible(fitted);
+  EXPECT_EQ(left_out_text(fitted), "");
 }
 
 TEST(FaultSupport, NeedsNoAgentForWhatIsAskedOfTheCluster) {

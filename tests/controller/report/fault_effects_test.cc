@@ -112,6 +112,23 @@ TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
                                     HasSubstr("could not discard the unsynced writes to wal on n2"))));
 }
 
+TEST(FaultEffects, ARandomTornLossThatKeptWritesNeedsAWholeLossBesideIt) {
+  const FaultRecord whole = fault_with_totals("power", {{"own_disk", 1}, {"written_files", 1}});
+  FaultRecord torn = fault_with_totals("power", {{"written_files", 1}, {"kept_file", "mapped"}});
+  torn.shape = "torn";
+  Plan plan = parse_plan("version: 1\nsystem: toy\nfaults: {random: {kinds: [power]}}", "plan").value();
+  const auto judged = [&](const std::vector<FaultRecord>& faults) {
+    RunSummary summary;
+    verdict::judge_faults(plan, /*has_peer_traffic=*/false, faults, summary);
+    return summary;
+  };
+  EXPECT_THAT(judged({whole, torn}).vacuous, IsEmpty());
+  EXPECT_THAT(judged({whole, torn}).unchecked.at(0).text, HasSubstr("torn and strict"));
+  EXPECT_EQ(judged({torn}).vacuous.size(), 1U);
+  plan.fault_events.push_back({seconds(1), seconds(1), {"power", "torn", "one"}});
+  EXPECT_EQ(judged({whole, torn}).vacuous.size(), 1U);
+}
+
 TEST(FaultEffects, APowerLossProvesNothingAboutWritesThatWereNeverFlushed) {
   const FaultRecord loss = fault_with_totals("power", {{"own_disk", 1},
                                                        {"written_files", 1},

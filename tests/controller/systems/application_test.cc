@@ -290,6 +290,7 @@ TEST(Components, RandomFaultsFollowTheDependencies) {
   plan.nodes = 2;
   RandomFaults& random = plan.random_faults.emplace();
   random.kinds = {"partition", "packets", "kill"};
+  random.follows_dependencies = true;
   random.targets = {"one"};
   std::vector<std::string> cards;
   for (const FaultRequest& card : deck_of(plan, {{"db", {NodeId(1)}}, {"web", {NodeId(2)}}}, {{"web", "db"}}))
@@ -305,6 +306,7 @@ TEST(StandIn, MeetsNoKillAndStatusesOnlyOverPlainHttp) {
   plan.system.roles = {{"web", {NodeId(3)}}};
   RandomFaults& random = plan.random_faults.emplace();
   random.kinds = {"kill", "request"};
+  random.follows_dependencies = true;
   random.targets = {"one"};
   std::vector<std::string> cards;
   for (FaultRequest& card :

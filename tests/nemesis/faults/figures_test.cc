@@ -70,17 +70,5 @@ TEST(Gray, LeavesTheNodeItselfAlone) {
   EXPECT_EQ(describe(choose_with({"gray", "slow-cpu", "leader"})), "cpu n2 at 10%");
 }
 
-/// An old seed has to draw what it always drew.
-TEST(RandomFaults, DrawNoShapeThatCameLater) {
-  RandomFaults random;
-  random.targets = {"one"};
-  for (const char* kind : {"packets", "clock"}) {
-    for (const FaultRequest& request : fitting_requests(random, kind, 3)) {
-      EXPECT_NE(request.shape, "corrupt");
-      EXPECT_NE(request.shape, "strobe");
-    }
-  }
-}
-
 }  // namespace
 }  // namespace ordeal

@@ -155,8 +155,8 @@ TEST(FaultTable, AgreesWithTheSimulatorsRandomPlans) {
   for_each_shape([&](const FaultRequest& request, const ShapeTraits& shape) {
     if (!kinds.contains(request.fault)) return;
     const bool is_drawn = drawn.contains({request.fault, request.shape});
-    EXPECT_EQ(is_drawn, shape.draw == FaultDraw::kRandom);
-    EXPECT_TRUE(!is_drawn || shape.is_simulated());
+    EXPECT_EQ(is_drawn, shape.draw == FaultDraw::kRandom && shape.is_simulated() &&
+                            shape.id != FaultShape::kPacketsCorrupt);
   });
 }
 
