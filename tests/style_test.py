@@ -109,6 +109,15 @@ class Change(Repository):
         self.assertIn("clang-tidy: checked 1 files", self.passes())
         self.passes("--all")
 
+    def test_a_move_is_no_edit(self) -> None:
+        self.land({"lib/a.h": "#pragma once\nint a();\n", "lib/a.cc": '#include "lib/a.h"\nint b();\n'})
+        (self.root / "tools").mkdir()
+        self.git("mv", "lib/a.h", "tools/a.h")
+        self.write({"lib/a.cc": '#include "tools/a.h"\nint b();\n'})
+        self.assertNotIn("clang-tidy", self.passes())
+        self.write({"lib/a.cc": '#include "tools/a.h"\n' + BAD_NAME})
+        self.fails(f"a.cc.*{NAMING}")
+
     def test_an_edited_header_fails_although_nothing_includes_it(self) -> None:
         self.land({"headers/a.h": "#pragma once\n"})
         self.write({"headers/a.h": "#pragma once\n" + BAD_NAME})
