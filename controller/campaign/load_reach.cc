@@ -49,10 +49,10 @@ void LoadReach::look_after_load(env::Cluster& cluster, RunSummary& summary) {
   // One may have been still starting.
   try_other_entries(cluster, summary.application.connections);
   // An entry that stores the writes itself is the right one.
-  if (better_ && application->has_guessed_entry && !counts_marks(options_.plan))
+  if (better_ && !application->is_entry_confirmed && !counts_marks(options_.plan))
     summary.unchecked.push_back(
         {"wrong-entry",
-         fmt::format("the load reached only {}. {}. If the entry is right, remove `other_entries`",
+         fmt::format("the load reached only {}. {}. If the entry is right, add `entry_confirmed: true`",
                      fmt::join(asked, ", "), advice())});
 }
 

@@ -1,4 +1,5 @@
-// A plan file keeps its schedule, so a fault may begin before the recovery from the last one was seen.
+// A plan without rounds keeps its schedule, so a fault may begin before the recovery from the last one was
+// seen.
 
 #include "checkers/simple/probe_times.h"
 #include "controller/verdict/rounds.h"

@@ -115,6 +115,8 @@ class Long(Project):
         self.assertIn("write `entry: [web]`", self.run_shop(2, BRIEF))
         self.assertIn("wrong-entry", self.stored("verdict.json"))
         self.edit(self.system, "other_entries:", "#")
+        self.assertIn("add `entry_confirmed: true`", self.run_shop(2, BRIEF))
+        self.edit(self.system, "entry: [page]", "entry: [page]\nentry_confirmed: true")
         self.assertIn("write `entry: [web]`", self.run_shop(0, BRIEF))
 
     def test_blind_retries_are_shown_to_send_twice(self):

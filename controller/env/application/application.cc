@@ -49,7 +49,7 @@ static void json_fields(JsonFields& json, Application& application) {
   json.field("shared", application.shared);
   json.field("allowed", application.allowed);
   json.field("entries", application.entries);
-  json.field("has_guessed_entry", application.has_guessed_entry);
+  json.field("is_entry_confirmed", application.is_entry_confirmed);
   json.field("notes", application.notes);
   json.field("lent_namespace", application.lent_namespace);
   json.field_if_set("upgrades", application.upgrades);

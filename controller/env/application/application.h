@@ -69,7 +69,7 @@ struct Application {
   std::vector<std::string> notes = {};         ///< how the copy differs from the original, as sentences
   std::vector<std::string> secret_files = {};  ///< that its definition takes values from
   std::vector<Entry> entries = {};             ///< the components that may be its entry, the likeliest first
-  bool has_guessed_entry = false;              ///< system.yaml has `other_entries`
+  bool is_entry_confirmed = false;             ///< by `entry_confirmed` in system.yaml
   std::string refusal = {};                    ///< why no isolated copy can be started; empty: one can
   /// For `leave_out`: the refused components, objects and privileges that a test can do without, such as a
   /// monitor of the machine.

@@ -82,9 +82,9 @@ Field source_field(std::string_view name, std::vector<std::string> ApplicationSo
           }};
 }
 
-void read_other_entries(const YamlNode& node, const std::string& path, SystemDescription& system) {
-  std::vector<std::string> entries = read_words(node, path);
-  if (system.source) system.source->other_entries = std::move(entries);
+void read_entry_confirmed(const YamlNode& node, const std::string& path, SystemDescription& system) {
+  if (!system.source) fail(node, path + kNeedsSource);
+  system.source->is_entry_confirmed = read_boolean(node, path);
 }
 
 /// A list of components, or a map of them to host names.
@@ -145,7 +145,8 @@ std::vector<Field> application_fields(SystemDescription& system) {
           source_field("jobs", &ApplicationSource::jobs, system),
           source_field("leave_out", &ApplicationSource::left_out, system),
           source_field("allow", &ApplicationSource::allowed, system),
-          part_field("other_entries", system, read_other_entries),
+          source_field("other_entries", &ApplicationSource::other_entries, system),
+          part_field("entry_confirmed", system, read_entry_confirmed),
           part_field("stand_ins", system, read_stand_ins)};
 }
 

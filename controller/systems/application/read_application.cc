@@ -77,8 +77,8 @@ Status apply_choices(const ApplicationSource& source, Application& application) 
     (*component)->stands_in_for = hosts;
   }
   std::vector<Entry>& entries = application.entries;
-  application.has_guessed_entry = source.other_entries.has_value();
-  for (const std::string& word : source.other_entries.value_or(std::vector<std::string>())) {
+  application.is_entry_confirmed = source.is_entry_confirmed;
+  for (const std::string& word : source.other_entries) {
     const auto part = part_named(word);
     const auto port = part ? to_number<std::uint16_t>(part->second) : std::nullopt;
     if (!port)
