@@ -9,7 +9,8 @@ endforeach()
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/share/doc/ordeal)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/docs ${CMAKE_BINARY_DIR}/share/doc/ordeal/docs SYMBOLIC) # messages point to it
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE)
-install(FILES README.md CONTRIBUTING.md LICENSE THIRD_PARTY.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE THIRD_PARTY.md
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/ordeal COMPONENT ordeal)
 install(DIRECTORY claims tools/serve/grafana k8s lessons plans systems
         DESTINATION ${CMAKE_INSTALL_DATADIR}/ordeal COMPONENT ordeal PATTERN __pycache__ EXCLUDE
         REGEX "/claims/programs/.*\\.py$"

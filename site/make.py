@@ -15,7 +15,8 @@ SOURCE = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(SOURCE / "cmake/package"))
 import relink  # type: ignore[import]  # noqa: E402
 
-FILES = ["README.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "LICENSE", "docker/README.md", "k8s/README.md"]
+FILES = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "LICENSE", "docker/README.md",
+         "k8s/README.md"]
 MARK = ".ordeal-site"  # Only a folder with this file is replaced.
 Navigation = list[dict[str, "str | Navigation"]]
 

@@ -37,6 +37,9 @@ class Unpacked:
         if broken := all_broken_links(pages, self.root):
             self.fail("broken links:\n" + "\n".join(broken))
 
+    def test_the_changelog_has_this_release(self):
+        self.assertIn(f"\n## {self.version()}\n", (self.manual / "CHANGELOG.md").read_text())
+
     def test_links_to_installed_files_are_still_links(self):
         page = self.manual / "docs/reference/commands.md"
         lessons = re.search(r"\]\(([^)]*lessons/README.md)\)", page.read_text())[1]

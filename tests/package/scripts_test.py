@@ -275,6 +275,9 @@ class Release(Checkout):
     def setUp(self):
         super().setUp()
         (self.root / "CMakeLists.txt").write_text("project(ordeal VERSION 1.2.3 LANGUAGES C)")
+        (self.root / "CHANGELOG.md").write_text("## 1.2.3\n\nSee [plans](docs/plan.md).\n\n## 1.2.2\n\nOld.\n")
+        (self.root / "cmake/package").mkdir()
+        shutil.copy(SOURCE / "cmake/package/changes", self.root / "cmake/package")
         (self.root / "build/dist").mkdir()
         for name in self.FILES:
             (self.root / "build/dist" / name).touch()
@@ -283,6 +286,17 @@ class Release(Checkout):
 
     def test_a_tag_must_be_the_version(self):
         self.assertIn("has the version 1.2.3", self.shell(".ci/release publish v1.2", 254))
+        self.assertEqual(self.calls, "")
+
+    def test_the_notes_are_the_section_of_the_changelog(self):
+        self.shell(".ci/release publish v1.2.3")
+        self.assertIn("--notes-file build/notes.md", self.calls)
+        self.assertEqual((self.root / "build/notes.md").read_text(),
+                         "See [plans](../../blob/v1.2.3/docs/plan.md).\n")
+
+    def test_a_release_needs_a_section_in_the_changelog(self):
+        (self.root / "CHANGELOG.md").write_text("## 1.2.2\n\nOld.\n")
+        self.assertIn('no section "## 1.2.3"', self.shell(".ci/release publish v1.2.3", 1))
         self.assertEqual(self.calls, "")
 
     def test_nothing_is_published_unless_every_file_is_there(self):
