@@ -66,9 +66,8 @@ void judge_counts(const Plan& plan, const LoadCounts& counts, bool healed,
         "too-few-faults",
         fmt::format("only {} of {} faults took effect, but the plan expects at least {}",
                     without_standing(faults.verified), without_standing(faults.asked), plan.expect_faults));
-  } else if (faults.verified + faults.skipped < faults.asked &&
-             (!system_kind(plan).has_folder || !counts.missed.empty())) {
-    // In an external system, a random fault that finds nothing to act on voids only its own round.
+  } else if (faults.verified + faults.skipped < faults.asked && !counts.missed.empty()) {
+    // A random fault that finds nothing to act on voids only its own round.
     reasons.emplace_back("fault-unverified",
                          fmt::format("{} of {} faults were injected but did not take effect",
                                      faults.asked - faults.skipped - faults.verified, faults.asked));

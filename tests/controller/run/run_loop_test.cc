@@ -272,6 +272,21 @@ TEST(RunLoop, AFaultThatIsNotVerifiedIsTakenAwayAndNotCounted) {
                           HasSubstr("the script says no")));
 }
 
+TEST(RunLoop, ARandomFaultThatMeetsNothingLeavesTheOtherRoundsTheirWorth) {
+  Script script;
+  script.outcome = [](const EnvironmentRequest& request) {
+    const auto* apply = std::get_if<ApplyFault>(&request.verb);
+    return apply != nullptr && apply->fault == FaultId(1) ? EnvironmentOutcome::kUnverified
+                                                          : EnvironmentOutcome::kVerified;
+  };
+  Plan plan = short_plan();
+  plan.time_limit = seconds(30);
+  plan.random_faults.emplace().kinds = {"pause"};
+  const Ran ran = drive(plan, 1, script);
+  EXPECT_EQ(ran.summary.progress.faults_verified + 1, ran.summary.progress.faults_asked);
+  EXPECT_THAT(ran.summary.vacuous, IsEmpty());
+}
+
 TEST(RunLoop, AFaultThatTheClusterDeclinesIsTakenAwayAndHeldAgainstNobody) {
   Script script;
   script.outcome = [](const EnvironmentRequest& request) {
