@@ -307,7 +307,7 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     adapt_expectations(options, written, plan);  // A rolling fault has a step for each of the system's nodes.
   }
   if (is_stored) restore_stored_shapes(plan);
-  complete_shapes(system, plan);
+  complete_shapes(system, *system_plan, plan);
   const Status chosen = plays_races(plan) ? fit_to_races(options, made->given, plan)
                                           : choose_rounds(options.only, options.skip, plan);
   return chosen.ok() ? std::move(made) : chosen.error();

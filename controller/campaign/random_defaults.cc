@@ -70,7 +70,15 @@ void complete_rounds(const PlanOptions& options, const std::string& system_plan,
   random.overtime = usual("faults.random.overtime", &RandomFaults::overtime, has_usual_limit);
 }
 
-void complete_shapes(const std::optional<SystemDescription>& system, Plan& plan) {
+void complete_shapes(const std::optional<SystemDescription>& system, const std::string& system_plan,
+                     Plan& plan) {
+  const Result<Plan> of_system = parse_plan_for(system_plan, "", plan.system.folder);
+  if (plan.random_faults && of_system.ok() && of_system->random_faults) {
+    for (const auto& [kind, shapes] : of_system->random_faults->other_shapes) {
+      if (std::ranges::count(plan.random_faults->kinds, kind) > 0)
+        plan.random_faults->other_shapes.try_emplace(kind, shapes);
+    }
+  }
   const bool is_http = takes_plain_http(system, plan);
   list_shapes(plan, [&](FaultShape shape) { return shape != FaultShape::kRequestStatus || is_http; });
 }

@@ -15,9 +15,10 @@ namespace ordeal::campaign {
 /// the text of the plan in system.yaml, whose values come before Ordeal's own.
 void complete_rounds(const PlanOptions& options, const std::string& system_plan, MadePlan& made);
 
-/// Lists the shapes of each kind for which the plan lists none. Requires: the system's own faults are in the
-/// plan.
-void complete_shapes(const std::optional<SystemDescription>& system, Plan& plan);
+/// Lists the shapes of each kind for which the plan lists none. Those of `system_plan` come first.
+/// Requires: the system's own faults are in the plan.
+void complete_shapes(const std::optional<SystemDescription>& system, const std::string& system_plan,
+                     Plan& plan);
 
 /// For the plan of a stored run. Up to release 0.5 it listed no shapes, and random faults picked fewer.
 void restore_stored_shapes(Plan& plan);

@@ -79,7 +79,7 @@ void RunLoop::State::record_excused_exit(const NodeDeath& death) {
       fmt::format("{} exited with {}, which its fault excuses", node_name(death.node), death.how));
 }
 
-/// verdict/platform.cc judges it.
+/// verdict/release/platform_ends.cc judges it.
 void RunLoop::State::record_platform_end(const NodeDeath& death) {
   const MonotonicTime earliest = now.monotonic - death.lead;
   Value::Map value{{"node", node_name(death.node)},

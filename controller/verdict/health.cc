@@ -1,5 +1,5 @@
 // Rule 2 of the verdict, for the components of an application: each must stop exiting, and pass its own
-// health check again. The examiner records its waits for that as health probes (run/health_watch.h).
+// health check again. The examiner records its waits for that as health probes (health_watch.h).
 
 #include "checkers/detail_members.h"
 #include "common/user_text.h"

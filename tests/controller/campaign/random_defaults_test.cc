@@ -24,7 +24,7 @@ class RandomDefaults : public ::testing::Test {
         directory_.write("system.yaml",
                          "version: 1\nname: toy\nnode: {processes: {toy: [sleep, "
                          "'9']}}\nclient: [cat]\nworkloads: "
-                         "{register: linearizable}\n" +
+                         "{register: linearizable}\nroles: {web: {nodes: [n1]}, db: {}}\n" +
                              more);
     return file.parent_path();
   }
@@ -133,6 +133,14 @@ TEST_F(RandomDefaults, ComeAfterThoseOfTheSystem) {
           .in_rounds);
   const PlanOptions options{.system = system("plan: {faults: {random: {dependencies: true, outage: 7s}}}")};
   EXPECT_EQ(random_of("faults: {random: {dependencies: true}}", options).outage, seconds(7));
+}
+
+TEST_F(RandomDefaults, TakeTheShapesOfTheSystemUnlessThePlanFileListsItsOwn) {
+  const PlanOptions options{
+      .system = system("plan: {faults: {random: {kinds: [power], shapes: {power: [plain]}}}}")};
+  EXPECT_THAT(picked(random_of("faults: {random: {kinds: [power]}}", options)), UnorderedElementsAre(""));
+  EXPECT_THAT(picked(random_of("faults: {random: {kinds: [power], shapes: {power: [torn]}}}", options)),
+              UnorderedElementsAre("torn"));
 }
 
 TEST_F(RandomDefaults, AreStatedInThePrintedPlan) {
