@@ -154,8 +154,10 @@ TEST_F(RandomDefaults, AreStatedInThePrintedPlan) {
 }
 
 TEST_F(RandomDefaults, DoNotChangeTheScheduleOfARunThatStatesNone) {
-  const RandomFaults random = random_of("faults: {random: {kinds: [kill, power], dependencies: true}}",
-                                        {.system = system()}, "plan.executed.yaml");
+  const RandomFaults random = random_of(
+      fmt::format("system: {{folder: {}}}\nfaults: {{random: {{kinds: [kill, power], dependencies: true}}}}",
+                  system()),
+      {}, "plan.executed.yaml");
   EXPECT_FALSE(random.in_rounds);
   EXPECT_EQ(random.outage, Duration());
   EXPECT_THAT(picked(random), UnorderedElementsAre(""));

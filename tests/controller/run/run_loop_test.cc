@@ -279,10 +279,7 @@ TEST(RunLoop, ARandomFaultThatMeetsNothingLeavesTheOtherRoundsTheirWorth) {
     return apply != nullptr && apply->fault == FaultId(1) ? EnvironmentOutcome::kUnverified
                                                           : EnvironmentOutcome::kVerified;
   };
-  Plan plan = short_plan();
-  plan.time_limit = seconds(30);
-  plan.random_faults.emplace().kinds = {"pause"};
-  const Ran ran = drive(plan, 1, script);
+  const Ran ran = drive(default_plan(), 1, script);
   EXPECT_EQ(ran.summary.progress.faults_verified + 1, ran.summary.progress.faults_asked);
   EXPECT_THAT(ran.summary.vacuous, IsEmpty());
 }

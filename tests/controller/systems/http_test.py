@@ -307,7 +307,8 @@ server.serve_forever(0.05)
                                "--set", "outage=20s"), 0, "7 nodes")
         self.assertIn("recovery: 42s, every_node: true", (self.stored / "plan.executed.yaml").read_text())
         self.write("system.yaml", (SYSTEM / "system.yaml").read_text().replace("{{timeout}}", "{{header}}"))
-        self.finish(self.start_run("--dry-run"), 254, "plan has the unknown placeholder '{{header}}'")
+        self.finish(self.start_run("--dry-run"), 254,
+                    "plan.client.operation_timeout has the unknown placeholder '{{header}}'")
 
 
 if __name__ == "__main__":
