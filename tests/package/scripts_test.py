@@ -275,7 +275,8 @@ class Release(Checkout):
     def setUp(self):
         super().setUp()
         (self.root / "CMakeLists.txt").write_text("project(ordeal VERSION 1.2.3 LANGUAGES C)")
-        (self.root / "CHANGELOG.md").write_text("## 1.2.3\n\nSee [plans](docs/plan.md).\n\n## 1.2.2\n\nOld.\n")
+        changes = "## 1.2.3\n\nSee [plans](docs/plan.md).\n\n## 1.2.2\n\nOld.\n"
+        (self.root / "CHANGELOG.md").write_text(changes)
         (self.root / "cmake/package").mkdir()
         shutil.copy(SOURCE / "cmake/package/changes", self.root / "cmake/package")
         (self.root / "build/dist").mkdir()

@@ -45,8 +45,10 @@ class Searches(OnCopy):
                     self.assert_continues(release)
 
     def test_a_search_of_version_1_continues_with_the_same_findings(self):
-        # "Leads to" now needs a control run, and the summary counts trials.
-        out = self.assert_continues(FIRST, reworded=(".results.0.summary", ".results.1.summary"))
+        # "Leads to" now needs a control run, and the summary counts trials. The failures are shrunk again,
+        # so their repeats are counted anew.
+        changed = (".results.0.summary", ".results.1.summary", ".results.0.details.failed")
+        out = self.assert_continues(FIRST, reworded=changed)
         self.assertRegex(out, r"Killing a node just before it writes log .* to a lost write")
 
     def test_the_plan_of_a_problem_at_a_file_call_still_fails(self):

@@ -6,6 +6,7 @@
 #include "controller/store/store.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/system_folder.h"
+#include "controller/systems/system_under_test.h"
 #include "os/files.h"
 #include "tools/reproduce/public_system.h"
 

@@ -1,8 +1,8 @@
 #include "controller/systems/builtin/builtin_system.h"
 
+#include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include <algorithm>
 
 namespace ordeal::env {
 namespace {
@@ -15,7 +15,7 @@ TEST(BuiltinSystem, GivesTheSeedOfTheRunToTheNodesOfEveryProtocol) {
     ClusterOptions options;
     ASSERT_TRUE(load_builtin_system(plan).value()->describe_nodes(plan, {"run", "bin"}, options).ok());
     const std::vector<std::string> command = options.system.processes(NodeSite()).at(0).command;
-    EXPECT_FALSE(std::ranges::search(command, std::vector<std::string>{"--seed", "77"}).empty()) << protocol;
+    EXPECT_THAT(fmt::to_string(fmt::join(command, " ")), ::testing::HasSubstr("--seed 77")) << protocol;
   }
 }
 

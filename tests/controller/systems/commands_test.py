@@ -144,7 +144,8 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         self.run_toy(254, {"read": READ}, "lacks `write` or `test`")
         self.run_toy(254, {"write": WRITE, "raed": READ}, "Did you mean 'read'")
         self.run_toy(254, {"write": WRITE, "read": READ}, "client does not apply", client=["true"])
-        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": -1}}, "number of marks")
+        self.run_toy(254, {"write": WRITE, "read": READ, "footprint": {"read": -1}},
+                     "commands.footprint.read must be a non-negative whole number")
 
 
 class Long(Commands):

@@ -58,7 +58,7 @@ TEST(PodSettings, ReachEveryContainerOfEveryPod) {
     EXPECT_EQ(text_at(pod, "/metadata/labels/app.kubernetes.io~1instance"), "run");
     EXPECT_EQ(text_at(pod, "/metadata/annotations/example.com~1note"), "a=b, \"c\"");
   }
-  EXPECT_EQ(containers, 7U);
+  EXPECT_EQ(containers, 9U);
   EXPECT_EQ(text_at(job, "/metadata/labels/team"), "storage");
 }
 
