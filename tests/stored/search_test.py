@@ -34,7 +34,9 @@ class Searches(OnCopy):
         (search / "report.html").unlink()
         finished = self.resume()
         self.assert_output(self.folder / "expected/search", finished, reworded=reworded)
-        self.assertTrue(f"{failed}/report.html" in (search / "report.html").read_text())
+        # The kept run of version 1 is a shrunk one, which the page replaces when it has shrunk again.
+        shown = "#problem-1" if release == FIRST else f"{failed}/report.html"
+        self.assertTrue(shown in (search / "report.html").read_text())
         self.assertTrue((search / failed / "saved-data/n1/log").exists())
         return finished.stdout
 
@@ -49,7 +51,7 @@ class Searches(OnCopy):
         # so their repeats are counted anew.
         changed = (".results.0.summary", ".results.1.summary", ".results.0.details.failed")
         out = self.assert_continues(FIRST, reworded=changed)
-        self.assertRegex(out, r"Killing a node just before it writes log .* to a lost write")
+        self.assertRegex(out, r"killing a node just before it writes log .* to a lost write")
 
     def test_the_plan_of_a_problem_at_a_file_call_still_fails(self):
         (plan,) = self.each(f"{FIRST}/searched/**/problems/1.yaml", 1)
