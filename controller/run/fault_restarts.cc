@@ -16,16 +16,24 @@ void FaultRunner::set_grace(KillFault& kill) const {
 }
 
 void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime now, RunOutput& output) {
-  constexpr std::array kWords = {"failed-round", "late-exit", "read-disk"};
+  constexpr std::array kWords = {"failed-round", "late-exit", "read-disk", "read-cold"};
+  // A program that ignores SIGTERM must not make every run longer by the usual grace period.
+  constexpr Duration kColdGrace = seconds(3);
   for (const NodeId node : nodes) crashed_.erase(node);
-  KillFault kill{.nodes = std::move(nodes), .clean = why == Restart::kToReadDisk};
-  if (kill.clean) {
-    set_grace(kill);
+  KillFault kill{.nodes = std::move(nodes), .clean = why >= Restart::kToReadDisk};
+  if (kill.clean) set_grace(kill);
+  if (why == Restart::kToReadDisk) {
     kill.drops_failed_syncs = true;
     output.notes.push_back("restarting " + name_nodes(kill.nodes) +
                            ", to read what the disk fault left on its disk");
   }
-  const DueFault due{{kill.clean ? "shutdown" : "kill", "", ""}, Duration()};
+  if (why == Restart::kToReadCold) {
+    has_restarted_cold_ = true;
+    kill.declared_grace = kill.declared_grace.value_or(kColdGrace);
+    output.steps.push_back("restarting " + name_nodes(kill.nodes) + ", to read the data without its memory");
+  }
+  // As with a random fault, nobody expects a cold restart to take effect.
+  const DueFault due{{kill.clean ? "shutdown" : "kill", "", ""}, Duration(), /*random=*/has_restarted_cold_};
   apply(due, std::move(kill), now, output, {{"restart", kWords.at(static_cast<std::size_t>(why))}});
 }
 

@@ -341,6 +341,11 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   fault.verified = true;
   fault.value.contains("restart") ? void(++counts_.restarts)
                                   : output.steps.push_back(kNoteInjected + fault.text);
+  for (const NodeId node :
+       fault.value.contains("restart") ? std::vector<NodeId>() : nodes_concerned(fault.spec)) {
+    const FaultTraits& traits = traits_of(fault.spec);
+    struck_[node] = struck_[node] || traits.kills() || traits.kind == FaultKind::kDisk;
+  }
   for (const NodeId node : nodes_flipped(fault.spec)) {
     flipped_.push_back(node);
     unread_.insert(node);
@@ -370,7 +375,8 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
       changed_for_good_.push_back(node);
     }
   }
-  if (result.outcome == EnvironmentOutcome::kVerified) {
+  // A node that does not come back from a cold restart accuses nobody.
+  if (result.outcome == EnvironmentOutcome::kVerified || has_restarted_cold_) {
     if (fault.verified) ++counts_.healed;
     if (!fault.value.contains("restart")) output.steps.push_back(kNoteHealed + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.

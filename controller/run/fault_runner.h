@@ -60,11 +60,15 @@ class FaultRunner {
   void enqueue(DueFault due, MonotonicTime now);
 
   // The examiner's restarts: fault_restarts.cc.
-  enum class Restart : std::uint8_t { kAfterFailedRound, kAfterLateExit, kToReadDisk };
+  enum class Restart : std::uint8_t { kAfterFailedRound, kAfterLateExit, kToReadDisk, kToReadCold };
   /// Ends the nodes' processes and starts them again, also after `stop`. That meets no expectation of the
   /// plan.
   void restart(std::vector<NodeId> nodes, Restart why, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool is_restarting() const;
+  /// The examiner has begun its cold reads, so the run's own checks are over and no exit accuses anybody.
+  [[nodiscard]] bool has_restarted_cold() const { return has_restarted_cold_; }
+  /// The nodes that a fault of the plan has hit, and whether it ended their process or touched their disk.
+  [[nodiscard]] const std::map<NodeId, bool>& struck() const { return struck_; }
   /// The nodes of an external system whose writes a fault has failed or cut short.
   [[nodiscard]] const std::set<NodeId>& failed_writers() const { return failed_writers_; }
   /// When the disk fault was healed of which the node may still exit. None: it has got over that.
@@ -232,6 +236,8 @@ class FaultRunner {
   std::set<NodeId> left_down_;  ///< by faults that were left to the final heal
   std::set<NodeId> crashed_;
   std::set<NodeId> failed_writers_;
+  std::map<NodeId, bool> struck_;
+  bool has_restarted_cold_ = false;
   std::map<NodeId, MonotonicTime> shaken_;
   std::map<NodeId, int> damaged_;  ///< for good, and how often
   std::vector<NodeId> changed_for_good_;

@@ -14,6 +14,7 @@ namespace ordeal {
 
 /// Kills that the plan asked for are told by their fault.
 void RunLoop::State::on(const NodeDeath& death) {
+  if (faults.has_restarted_cold()) return faults.crashed(death.node);
   if (!death.cause.empty()) return record_platform_end(death);
   const bool is_lost = death.outside && death.node == troubled;
   // The news may come only after the heal.
