@@ -28,7 +28,8 @@ class ControlObserver final : public Observer {
   std::function<void()> keep_alive_;
 };
 
-/// Null: nothing stands in its way.
+}  // namespace
+
 const char* obstacle_to_control(const CampaignOptions& options) {
   if (!options.attach.empty()) return "Ordeal cannot start a fresh copy of an attached system";
   if (options.plan.is_inspected) return "--inspect was given";
@@ -37,15 +38,17 @@ const char* obstacle_to_control(const CampaignOptions& options) {
   return env::interrupts() > 0 ? "the run was interrupted" : nullptr;
 }
 
-}  // namespace
-
 Result<HistoryTable> play_control(CampaignOptions options, Plan plan, const std::filesystem::path& run,
                                   Observer& observer, std::function<void()> keep_alive) {
   if (const char* obstacle = obstacle_to_control(options)) return Error{ErrorCode::kUnsupported, obstacle};
-  observer.note(NoteKind::kSetup,
-                fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
-                            "without faults. --no-control skips this",
-                            plan.control.value().length.seconds()));
+  const Duration length = plan.control.value().length;
+  observer.note(
+      NoteKind::kSetup,
+      length == Duration()
+          ? "control: restarting a fresh copy in the same way, without faults. --no-control skips this"
+          : fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
+                        "without faults. --no-control skips this",
+                        length.seconds()));
   options.plan = std::move(plan);
   options.plan_given.clear();
   options.store = run / report::file_names::kControl;

@@ -9,6 +9,9 @@
 
 namespace ordeal::campaign {
 
+/// Says why no control can follow this run. Null: one can.
+[[nodiscard]] const char* obstacle_to_control(const CampaignOptions& options);
+
 /// Returns the control's history. An error says why none was played, in words that can follow "because".
 /// `keep_alive` is called a few times a second. Requires: the run's nodes are down, and there is no other
 /// thread.

@@ -217,6 +217,7 @@ class Campaign {
     cluster_->set_roles(std::move(components));
     for (const std::string& note : cluster_->notes()) observer_.note(NoteKind::kSetup, "note: " + note);
     Plan plan = options_.plan;
+    plan.may_play_control = obstacle_to_control(options_) == nullptr;
     // A cluster that runs already may hold what an earlier run wrote.
     if (!options_.attach.empty())
       plan.system.key_prefix = fmt::format("{}-", os::now().wall.ns() / 1'000'000);
@@ -373,13 +374,12 @@ class Campaign {
 
   /// Plays a control if the run needs one, and returns the line that it has added to the stored history.
   std::optional<Op> control(const report::ReportInput& input, const verdict::Decision& decision) {
-    if (!uses_commands(options_.plan)) return std::nullopt;
+    if (!system_kind(options_.plan).has_client_programs) return std::nullopt;
     std::optional<Plan> plan = verdict::plan_control({options_.plan, input.history, input.info}, decision);
     if (!plan) return std::nullopt;
     const auto keep_alive = [&] { recorder_->progress(summary_.progress, os::monotonic_now()); };
-    Op line =
-        verdict::control_line(options_.plan, input.history,
-                              play_control(options_, *std::move(plan), run_.path(), observer_, keep_alive));
+    Op line = verdict::control_line(*plan, input.history,
+                                    play_control(options_, *plan, run_.path(), observer_, keep_alive));
     report::remove_live(run_.path());
     recorder_->append({&line, 1});
     observer_.checking(recorder_->events());

@@ -129,11 +129,12 @@ struct SystemPlan {
 
 /// What a control repeats of the run that it follows (controller/verdict/commands/control.h).
 struct ControlPlan {
-  Duration length;                   ///< of the load, at least
+  Duration length;                   ///< of the load, at least. Zero: only the restarts matter
   std::uint64_t operations = 0;      ///< at least
   std::vector<Duration> heals;       ///< from the start of the load: when the commands run as after a heal
   std::optional<Duration> test_cut;  ///< the first run of `test` is ended after this time
   bool holds_load = false;           ///< for a backlog, as rounds do
+  std::vector<NodeId> restarts;      ///< cleanly and in this order, after the last checks
 
   friend bool operator==(const ControlPlan&, const ControlPlan&) = default;
 };
@@ -183,6 +184,8 @@ struct Plan {
   /// For these causes the platform may end a container: kLivenessCause, kMemoryCause.
   std::vector<std::string> expect_restarts = {};
   std::optional<ControlPlan> control = {};  ///< never set by a plan's text
+  /// A control can follow the run, so the examiner may try what only a control can explain. By who runs it.
+  bool may_play_control = false;
   /// The load ends with the first round that fails, and the system stays up for its user. Set by --inspect.
   bool is_inspected = false;
   RacesPlan races = {};

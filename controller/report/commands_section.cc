@@ -50,13 +50,14 @@ std::string differences_html(const Value& details) {
   for (const std::string& line : detail_texts(details, "differences"))
     items += fmt::format("<li>{}</li>", escape_html(line));
   if (items.empty()) return {};
+  const std::string ignore = escape_html(detail_text(details, "ignore"));
   return fmt::format(
       "<p>These writes differ from those of the baseline. Correct systems may do that too, so the verdict "
       "does not "
       "change.</p><ul>{}</ul><p>To make it a rule, add this to <code>commands</code>:</p><pre>{}</pre>"
-      "<p>To ignore it:</p><pre>{}</pre>",
+      "{}",
       items, escape_html(fmt::to_string(fmt::join(detail_texts(details, "rules"), "\n"))),
-      escape_html(detail_text(details, "ignore")));
+      ignore.empty() ? "" : fmt::format("<p>To ignore it:</p><pre>{}</pre>", ignore));
 }
 
 SectionContent test_content(std::span<const Value> outputs) {

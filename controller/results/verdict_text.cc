@@ -132,7 +132,8 @@ std::string differences_text(const std::vector<Finding>& findings) {
     out += "  To make this a rule, add to `commands`:\n";
     for (const std::string& line : detail_texts(finding.details, "rules"))
       out += fmt::format("    {}\n", printable(line));
-    out += fmt::format("  To ignore it:\n    {}\n", printable(detail_text(finding.details, "ignore")));
+    if (finding.details.find("ignore") != nullptr)
+      out += fmt::format("  To ignore it:\n    {}\n", printable(detail_text(finding.details, "ignore")));
   }
   return out;
 }

@@ -11,7 +11,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "controller/run/commands/command_terms.h"
-#include "controller/run/examiner/disk_restarts.h"
+#include "controller/run/examiner/cold_reads.h"
 #include "controller/run/examiner/health_watch.h"
 #include "controller/run/examiner/served_share.h"
 #include "controller/timeline/events.h"
@@ -149,9 +149,11 @@ TimedAnomaly time_witness(const RoundFacts& facts, const Witness& witness) {
 void date_back_to_disk_faults(const RoundFacts& facts, std::vector<TimedAnomaly>& all) {
   std::optional<Duration> restarted;
   std::optional<report::TimeBounds> cause;
-  for (const FaultRecord& fault : report::faults_of(facts.history, /*with_restarts=*/true)) {
-    if (fault.is_restart && fault.traits().kind == FaultKind::kShutdown)
-      restarted = restarted.value_or(fault.asked);
+  for (const std::size_t line : nemesis_lines(facts.history, "start-shutdown")) {
+    if (detail_text(facts.history.op(line).value, "restart") == "read-disk")
+      restarted = restarted.value_or(facts.history.time(line));
+  }
+  for (const FaultRecord& fault : facts.faults) {
     if (fault.began && fault.traits().kind == FaultKind::kDisk && fault.shape_traits().may_restart_node())
       cause = {cause ? cause->earliest : fault.asked, fault.asked};
   }
@@ -178,14 +180,22 @@ std::vector<report::TimeBounds> restart_times(const RoundFacts& facts) {
     times.push_back(
         {event.time, next == facts.faults.end() ? report::last_time(facts.history) : next->asked});
   }
-  for (const std::size_t line : nemesis_lines(facts.history, kOldWritesGone))
-    times.push_back(
-        {Duration(detail_number(facts.history.op(line).value, "since")), report::last_time(facts.history)});
+  // Without `since`, nothing was read into the history after that restart.
+  for (const std::size_t line : nemesis_lines(facts.history, kOldWritesGone)) {
+    if (const auto since = report::integer_member(facts.history.op(line).value, "since"))
+      times.push_back({Duration(*since), report::last_time(facts.history)});
+  }
   return times;
 }
 
 std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding& finding) {
   std::vector<TimedAnomaly> all;
+  // The control has cleared the restart, and any earlier fault may have done the damage.
+  if (finding.checker == kColdReadChecker) {
+    all = {{"lost", Duration(), report::last_time(facts.history), true, false}};
+    date_back_to_disk_faults(facts, all);
+    return all;
+  }
   if (finding.checker == "availability") time_outages(facts, all);
   if (finding.checker == kFootprintsChecker) {
     all = time_wrong_writes(facts.history);

@@ -83,60 +83,101 @@ void apply_excuses(const Plan& plan, const HistoryTable& history, Decision& deci
   }
 }
 
+/// Applies the rules in four stages. Each works on what the earlier ones have left in the decision.
+class Judge {
+ public:
+  Judge(const Plan* plan, const HistoryTable& history, const Evidence& evidence)
+      : plan_(plan), history_(history), evidence_(evidence), summary_(evidence.summary) {}
+
+  Decision decide() && {
+    gather();
+    accuse();
+    excuse();
+    conclude();
+    return std::move(decision_);
+  }
+
+ private:
+  /// Takes what the run and its checkers have said, and finds out what the run has tested.
+  void gather() {
+    if (evidence_.real || evidence_.is_simulated) {
+      ORDEAL_CHECK(plan_ != nullptr);
+      if (evidence_.real) judge_coverage(*plan_, history_, *evidence_.real, summary_);
+      append_all(summary_.unchecked, unchecked_by_plan(*plan_, history_, evidence_.info));
+    }
+    decision_.findings = evidence_.findings;
+    decision_.vacuous = summary_.vacuous;
+    decision_.unchecked = summary_.unchecked;
+    if (is_as_planned() && !plan_->maelstrom && !evidence_.info.is_simulated())
+      facts_.emplace(RoundFacts{*plan_, history_, evidence_.info});
+  }
+
+  void accuse() {
+    if (is_as_planned()) judge_history(*plan_, history_, evidence_, decision_);
+    if (facts_) {
+      judge_shares(*facts_, decision_);
+      judge_quiet_time(*facts_, decision_);
+      judge_commands(*facts_, decision_);
+      judge_cold_losses(*facts_, decision_);
+      judge_invariant(*facts_, decision_);
+      judge_changes(*facts_, decision_);
+      judge_placement(*facts_, decision_);
+      judge_platform_ends(*facts_, decision_);
+    }
+    if (evidence_.stored) keep_stored(*evidence_.stored, evidence_.info, history_, decision_);
+    decision_.agreement = check_agreement(summary_, decision_.findings);
+    if (auto live = live_finding(summary_, decision_.findings))
+      decision_.findings.push_back(*std::move(live));
+    if (evidence_.broken_invariant)
+      decision_.findings.insert(decision_.findings.begin(), *evidence_.broken_invariant);
+    worst_first(decision_.findings);
+  }
+
+  void excuse() {
+    // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
+    if (plan_ != nullptr && !evidence_.is_simulated) apply_excuses(*plan_, history_, decision_);
+    if (!facts_) return;
+    excuse_outages(*facts_, decision_);
+    excuse_restarts(*facts_, decision_);
+    if (evidence_.real) judge_control(*facts_, decision_);
+    explain_undecided_commands(decision_);
+    if (evidence_.real) blame_hidden_outages(*facts_, decision_);
+    if (evidence_.real) blame_unexplained_exits(*facts_, decision_);
+  }
+
+  void conclude() {
+    decision_.verdict = judge(decision_.findings, decision_.vacuous);
+    // A run that shows what is wrong proves something, though it could not do all that its plan expects.
+    std::vector<VacuousReason> outranked;
+    if (decision_.verdict == RunVerdict::kInvalid) outranked.swap(decision_.vacuous);
+    if (facts_) decision_.rounds = judge_rounds(*facts_, decision_);
+    if (facts_ && evidence_.real && decision_.verdict == RunVerdict::kValid)
+      require_passed_round(*facts_, decision_);
+    // The run knew more if a checker has no verdict now, as when its program may not run.
+    if (facts_ && evidence_.stored && evidence_.stored->record.ok() &&
+        any_is(decision_.findings, Verdict::kUnknown))
+      decision_.rounds = evidence_.stored->record->rounds;
+    if (!decision_.beyond_promise) name_round_of_breach(decision_);
+    if (facts_ && decision_.verdict == RunVerdict::kInvalid)
+      accept_known(*facts_, std::move(outranked), decision_);
+  }
+
+  [[nodiscard]] bool is_as_planned() const {
+    return plan_ != nullptr && (evidence_.real || (evidence_.stored && evidence_.stored->as_planned));
+  }
+
+  const Plan* const plan_;
+  const HistoryTable& history_;
+  const Evidence& evidence_;
+  RunSummary summary_;
+  std::optional<RoundFacts> facts_;  ///< none: the history has no rounds to judge
+  Decision decision_;
+};
+
 }  // namespace
 
 Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& evidence) {
-  RunSummary summary = evidence.summary;
-  if (evidence.real || evidence.is_simulated) {
-    ORDEAL_CHECK(plan != nullptr);
-    if (evidence.real) judge_coverage(*plan, history, *evidence.real, summary);
-    append_all(summary.unchecked, unchecked_by_plan(*plan, history, evidence.info));
-  }
-  Decision decision;
-  decision.findings = evidence.findings;
-  decision.vacuous = summary.vacuous;
-  decision.unchecked = summary.unchecked;
-  std::optional<RoundFacts> facts;
-  if (plan != nullptr && (evidence.real || (evidence.stored && evidence.stored->as_planned))) {
-    judge_history(*plan, history, evidence, decision);
-    if (!plan->maelstrom && !evidence.info.is_simulated())
-      judge_shares(facts.emplace(RoundFacts{*plan, history, evidence.info}), decision);
-  }
-  if (facts) {
-    judge_commands(*facts, decision);
-    judge_invariant(*facts, decision);
-    judge_changes(*facts, decision);
-    judge_placement(*facts, decision);
-    judge_platform_ends(*facts, decision);
-  }
-  if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
-  decision.agreement = check_agreement(summary, decision.findings);
-  if (auto live = live_finding(summary, decision.findings)) decision.findings.push_back(*std::move(live));
-  if (evidence.broken_invariant)
-    decision.findings.insert(decision.findings.begin(), *evidence.broken_invariant);
-  worst_first(decision.findings);
-  // The simulator knows more ways to exceed the guarantee than the plan shows, and has marked its findings.
-  if (plan != nullptr && !evidence.is_simulated) apply_excuses(*plan, history, decision);
-  if (facts) {
-    excuse_outages(*facts, decision);
-    excuse_restarts(*facts, decision);
-    if (evidence.real) judge_control(*facts, decision);
-    explain_undecided_commands(decision);
-    if (evidence.real) blame_hidden_outages(*facts, decision);
-    if (evidence.real) blame_unexplained_exits(*facts, decision);
-  }
-  decision.verdict = judge(decision.findings, decision.vacuous);
-  // A run that shows what is wrong proves something, though it could not do all that its plan expects.
-  std::vector<VacuousReason> outranked;
-  if (decision.verdict == RunVerdict::kInvalid) outranked.swap(decision.vacuous);
-  if (facts) decision.rounds = judge_rounds(*facts, decision);
-  // The run knew more if a checker has no verdict now, as when its program may not run.
-  if (facts && evidence.stored && evidence.stored->record.ok() &&
-      any_is(decision.findings, Verdict::kUnknown))
-    decision.rounds = evidence.stored->record->rounds;
-  if (!decision.beyond_promise) name_round_of_breach(decision);
-  if (facts && decision.verdict == RunVerdict::kInvalid) accept_known(*facts, std::move(outranked), decision);
-  return decision;
+  return Judge(plan, history, evidence).decide();
 }
 
 RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {

@@ -113,7 +113,9 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
     return excuse != OutageExcuse::kNone;
   };
   for (auto finding = decision.findings.begin(); finding != decision.findings.end();) {
-    const bool has_changed = std::erase_if(finding->witnesses, is_excused) > 0;
+    // That one has been compared with the control already.
+    const bool has_changed =
+        finding->checker != kQuietTimeChecker && std::erase_if(finding->witnesses, is_excused) > 0;
     if (has_changed && !finding->witnesses.empty()) {
       finding->why = finding->witnesses.front().why;
       drop_excused_details(facts, *finding);

@@ -29,6 +29,9 @@ namespace {
 using report::RoundOutcome;
 using report::RoundResult;
 
+/// The examiner's limit begins with its first request, which may come this long after the heal.
+constexpr Duration kRecoverySlack = seconds(1);
+
 class RoundTable {
  public:
   explicit RoundTable(const RoundFacts& facts)
@@ -49,6 +52,9 @@ class RoundTable {
     for (const auto& [time, why] : decision.doubts) {
       if (RoundResult* round = round_at(time)) lower(*round, RoundOutcome::kInconclusive, why);
     }
+    are_errors_usual_ = std::ranges::any_of(decision.findings, [](const Finding& finding) {
+      return finding.checker == kQuietTimeChecker && finding.verdict == Verdict::kValid;
+    });
     measure_shares();
     measure_recoveries();
     wait_for_commands();
@@ -84,6 +90,9 @@ class RoundTable {
       }
     }
     for (const TimedAnomaly& each : time_differences(facts_, /*are_stated=*/false)) assign(each);
+    if (history_.find_name(kMarksSettled)) {
+      for (const TimedAnomaly& each : time_wrong_writes(history_, /*are_violations=*/false)) assign(each);
+    }
     const Duration checked_until = counts_marks(facts_.plan) ? marks_checked_until(history_, decision) : end_;
     for (RoundResult& round : rounds_) {
       round.data_checked =
@@ -237,7 +246,9 @@ class RoundTable {
         waited(line, Duration(detail_number(history_.op(line).value, "well_since")));
       if (history_.type(line) == OpType::kFail) waited(line, std::nullopt);
     }
-    for (const std::size_t line : nemesis_lines(history_, kShareProbe)) waited(line, std::nullopt);
+    for (const std::size_t line : nemesis_lines(history_, kShareProbe)) {
+      if (!are_errors_usual_) waited(line, std::nullopt);
+    }
     for (const std::size_t line : nemesis_lines(history_, kWorkStalled)) waited(line, std::nullopt);
     for (const std::size_t line : nemesis_lines(history_, kTestRun)) {
       if (history_.op(line).value.find("overdue") != nullptr) waited(line, std::nullopt);
@@ -247,7 +258,7 @@ class RoundTable {
       harmful_until_.push_back(round.recovered_in ? round.healed + *round.recovered_in : round.ended);
     for (const std::size_t line : nemesis_lines(history_, kCaughtUp)) waited(line, history_.time(line));
     for (RoundResult& round : rounds_) {
-      if (round.recovered_in)
+      if (round.recovered_in && !are_errors_usual_)
         round.recovered_in = std::max(*round.recovered_in, users_.back_at(round) - round.healed);
     }
   }
@@ -260,10 +271,16 @@ class RoundTable {
     for (RoundResult& round : rounds_) {
       if (history_.find_name(kNoBaseline))
         lower(round, RoundOutcome::kInconclusive, "the system hardly worked before the first fault");
-      const bool is_in_time =
-          round.recovered_in && *round.recovered_in <= facts_.plan.expect_recovery + extra[&round];
+      const SystemPlan& system = facts_.plan.system;
+      const Duration limit = facts_.plan.expect_recovery + extra[&round] +
+                             (system.declares_start_timeout ? system.start_timeout : Duration());
+      const bool is_in_time = round.recovered_in && *round.recovered_in <= limit;
       if (!is_in_time && stalls.disturb(round.began, round.ended))
         lower(round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
+      // Only a backlog that keeps shrinking may outlast the limit.
+      if (system_kind(facts_.plan).has_client_programs && !are_errors_usual_ &&
+          users_.back_at(round) > round.healed + limit + kRecoverySlack)
+        lower(round, RoundOutcome::kInconclusive, "some requests were still refused after the limit");
       if (!round.recovered_in)
         lower(round, RoundOutcome::kInconclusive, "no full recovery was seen before the round ended");
     }
@@ -326,6 +343,7 @@ class RoundTable {
   const HistoryTable& history_;
   const Duration end_;
   const SteadyUsers users_;
+  bool are_errors_usual_ = false;  ///< the control has those that went on after the limit
   std::vector<RoundResult> rounds_;
   std::vector<Duration> harmful_until_;  ///< of each round
 };
@@ -343,6 +361,23 @@ std::vector<RoundResult> measure_rounds_so_far(const RoundFacts& facts) {
   if (plays_races(facts.plan) && !time_races(facts.history, /*are_violations=*/true).empty())
     so_far.findings.push_back({kRaces, Verdict::kInvalid, "", {}, {}});
   return judge_rounds(facts, so_far);
+}
+
+void require_passed_round(const RoundFacts& facts, Decision& decision) {
+  const report::PhaseSpan* load = load_phase(facts.info);
+  // The built-in nodes also play plans from which they are not meant to recover.
+  if (load == nullptr || !system_kind(facts.plan).has_client_programs || plays_races(facts.plan) ||
+      std::ranges::count(decision.rounds, RoundOutcome::kPassed, &RoundResult::outcome) > 0)
+    return;
+  const auto effective = std::ranges::find_if(facts.faults, [&](const FaultRecord& fault) {
+    return fault.began && !why_without_effect(fault, load->to);
+  });
+  if (effective == facts.faults.end()) return;
+  const RoundResult& round =
+      *std::prev(std::ranges::upper_bound(decision.rounds, effective->asked, {}, &RoundResult::began));
+  decision.vacuous.emplace_back("no-round-passed", fmt::format("no round has passed. In round {} ({}), {}",
+                                                               round.number, round.fault, round.why));
+  decision.verdict = RunVerdict::kVacuous;
 }
 
 std::vector<RoundResult> judge_rounds(const RoundFacts& facts, const Decision& decision) {

@@ -26,6 +26,26 @@ inline constexpr std::string_view kSharesChecker = "served";
 /// Judges the examiner's share probes, and expect.served.
 void judge_shares(const RoundFacts& facts, Decision& decision);
 
+// quiet_time.cc
+
+inline constexpr std::string_view kQuietTimeChecker = "quiet-time";
+/// Judges the errors and the exits that went on after a round's limit, by the control.
+void judge_quiet_time(const RoundFacts& facts, Decision& decision);
+/// When the first such excess of each node and kind of request was last seen.
+[[nodiscard]] std::vector<Duration> excess_times(const RoundFacts& facts);
+/// What `judge_quiet_time` needs to know of a control.
+[[nodiscard]] Value summarize_quiet_time(const HistoryTable& control);
+
+// cold_losses.cc
+
+inline constexpr std::string_view kColdReadChecker = "cold-read";
+/// Judges the writes that were gone after the examiner's clean restarts, by the control.
+void judge_cold_losses(const RoundFacts& facts, Decision& decision);
+/// The nodes of those restarts. Empty: no write was gone.
+[[nodiscard]] std::vector<NodeId> restarts_before_loss(const HistoryTable& history);
+/// What `judge_cold_losses` needs to know of a control. Nil: it has shown nothing.
+[[nodiscard]] Value summarize_restarts(const HistoryTable& control);
+
 // planned_changes.cc
 /// A planned change must end, and that of a rolling Deployment must lose no request.
 void judge_changes(const RoundFacts& facts, Decision& decision);
@@ -99,7 +119,9 @@ void judge_commands(const RoundFacts& facts, Decision& decision);
 void explain_undecided_commands(Decision& decision);
 /// The writes up to this time were read and judged.
 [[nodiscard]] Duration marks_checked_until(const HistoryTable& history, const Decision& decision);
-[[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history);
+/// `are_violations` false: the half-done writes with an unknown outcome, which only differ.
+[[nodiscard]] std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history,
+                                                          bool are_violations = true);
 
 // differences.cc
 /// One for each write that breaks a stated value or count of zero, or else for each that only differs.
@@ -131,6 +153,9 @@ void accept_known(const RoundFacts& facts, std::vector<VacuousReason> outranked,
 /// For a run that goes on. No checker has run, so the outcomes mean nothing yet. The anomalies are the writes
 /// that differ from their footprint so far, which work in the background may still put right.
 [[nodiscard]] std::vector<report::RoundResult> measure_rounds_so_far(const RoundFacts& facts);
+/// Makes the run vacuous if faults took effect, and no round has passed. Requires: it is valid so far, and
+/// has its rounds.
+void require_passed_round(const RoundFacts& facts, Decision& decision);
 /// Requires: the decision has its verdict.
 [[nodiscard]] std::vector<report::RoundResult> judge_rounds(const RoundFacts& facts,
                                                             const Decision& decision);

@@ -21,9 +21,9 @@ void accuse_at(std::size_t line, std::string_view code, const std::string& why, 
 void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder& builder,
                        Decision& decision) {
   const Op probe = facts.history.op(line);
-  const ServedCount before{detail_number(probe.value, "served_before"),
-                           detail_number(probe.value, "refused_before")};
-  const ServedCount after{detail_number(probe.value, "served"), detail_number(probe.value, "refused")};
+  const auto [before, after] = counts_of_share_probe(probe.value);
+  // A control decides that, in quiet_time.cc.
+  if (after.served > 0 && !refuses_more(before, after) && refuses_clearly_more(before, after)) return;
   const std::string what =
       fmt::format("{} served only {} of {} {} requests, but {} of {} before the first fault ({})",
                   detail_text(probe.value, "node"), after.served, after.all(), detail_text(probe.value, "f"),

@@ -326,8 +326,8 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       "With --attach, store the system's real replies to the requests that show a violation. They may "
       "hold real data.");
   command.add_flag("--no-control", options.no_control,
-                   "Do not repeat the load without faults after a run of `commands` that had wrong writes or "
-                   "did not recover.");
+                   "Do not compare a symptom with a fresh copy without faults, and do not restart nodes to "
+                   "read them cold.");
   command.add_flag(
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");

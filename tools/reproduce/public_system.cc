@@ -236,7 +236,7 @@ std::string print_without_commands(Value system) {
       for (const auto& [name, command] : *requests) blanks[name] = without_command(command);
       (*commands)["requests"] = std::move(blanks);
     }
-    for (const char* name : {"footprint", "values", "ignore", "atomic"}) {
+    for (const char* name : {"footprint", "values", "ignore", "atomic", "acknowledged"}) {
       if (all.contains(name)) (*commands)[name] = all.at(name);
     }
   }

@@ -4,7 +4,7 @@
 // (race_rounds.h). Their requests have clients of their own, because an answer does not show that a node
 // serves.
 
-#include "controller/run/examiner/examiner_part.h"
+#include "controller/run/examiner/cold_reads.h"
 #include "controller/run/examiner/roll_call.h"
 #include "controller/run/recorder.h"
 
@@ -40,6 +40,8 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] virtual bool holds_load(MonotonicTime /*now*/) const { return false; }
   /// Call this after the final recovery, until it returns true.
   [[nodiscard]] virtual bool run_final(MonotonicTime now) = 0;
+  /// It has no reads unless the data is seen only through the system's own answers. It refers to this.
+  [[nodiscard]] virtual ColdSample cold_sample() const { return {}; }
   /// While this is set, no further request begins.
   void set_resting(bool rests) { rests_ = rests; }
   [[nodiscard]] bool is_idle() const { return own_.is_idle(); }

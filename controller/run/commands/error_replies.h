@@ -14,8 +14,10 @@ namespace ordeal {
 /// What each acknowledged write printed, by its number.
 using WriteReplies = std::map<std::int64_t, std::string>;
 
-/// Returns the missing writes whose replies state an error that the replies of the arrived writes do not.
+/// Returns the missing writes whose replies have a shape that the baseline never had, and with which writes
+/// do not arrive. A reply that contains one of the `acknowledgements` is never a refusal.
 [[nodiscard]] std::vector<std::int64_t> find_refused_writes(const Footprints& footprints,
-                                                            const WriteReplies& replies);
+                                                            const WriteReplies& replies,
+                                                            const std::vector<std::string>& acknowledgements);
 
 }  // namespace ordeal

@@ -97,7 +97,7 @@ void Footprints::add(const Op& event, std::size_t position) {
   for (const auto& [name, right] : right_) date_cells(places_[name], right, event.time);
 }
 
-/// The replies of these writes state an error, so they no longer count as acknowledged.
+/// The replies of these writes may be refusals, so they no longer count as acknowledged.
 void Footprints::add_refusals(const Op& line) {
   for (const Value& each : detail_list(line.value, "writes")) {
     const std::int64_t* number = each.as_int();
@@ -147,6 +147,11 @@ void Footprints::add_count(const Op& line) {
   const Duration quiet_since(detail_number(line.value, "quiet_since"));
   last_count_ = line.time;
   last_count_began_ = began;
+  if (const std::string entry = detail_text(line.value, "entry");
+      entry != std::exchange(further_entry_, entry) && !entry.empty()) {
+    // What another entry has shown does not say since when this one lacks a write.
+    for (Cell& cell : places_[kReadPlace].cells) cell.last_right.reset();
+  }
   for (const auto& each : *places->as_map()) {
     Place& place = places_[each.first];
     place.cells.resize(writes_.size());
@@ -328,14 +333,13 @@ Duration Footprints::newest_loss() const {
   return {};
 }
 
-std::int64_t Footprints::count_unseen(Duration time) const {
-  const Counts counts = checked();
+std::int64_t Footprints::count_unseen(Duration time, const Counts& places) const {
   std::int64_t unseen = 0;
   for (std::int64_t n = 1; n <= last_number(); ++n) {
     const auto is_old = [&](const auto& each) {
       return cell(each.first, n).counted < std::max(time, write(n).ended);
     };
-    if (!write(n).mark.empty() && std::ranges::any_of(counts, is_old)) ++unseen;
+    if (!write(n).mark.empty() && std::ranges::any_of(places, is_old)) ++unseen;
   }
   return unseen;
 }

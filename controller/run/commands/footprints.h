@@ -98,8 +98,10 @@ class Footprints {
   /// Returns when the newest write was acknowledged that lacks a mark and no longer just waits, or zero if
   /// there is none.
   [[nodiscard]] Duration newest_loss() const;
-  /// The writes that some checked place has not counted from this time on.
-  [[nodiscard]] std::int64_t count_unseen(Duration time) const;
+  /// The writes that one of these places has not counted from this time on.
+  [[nodiscard]] std::int64_t count_unseen(Duration time, const Counts& places) const;
+  /// Returns the entry of the latest count if another entry had all writes right before, or else nothing.
+  [[nodiscard]] const std::string& further_entry() const { return further_entry_; }
   [[nodiscard]] std::vector<WrongWrite> wrong() const;
   /// Counts the writes with the right footprint, whether they were acknowledged or not.
   [[nodiscard]] std::int64_t count_right() const;
@@ -144,6 +146,7 @@ class Footprints {
   std::map<std::string, Place> places_;
   Duration last_count_;
   Duration last_count_began_;
+  std::string further_entry_;
   std::map<std::string, Habit> habits_;
   std::set<std::string> unfinished_;  ///< In these places, a write that nothing has overtaken is not wrong.
   // These come from the line kRightFootprint.

@@ -11,7 +11,6 @@
 #include "controller/run/commands/error_replies.h"
 #include "controller/run/commands/footprints.h"
 #include "controller/run/commands/unread_data.h"
-#include "controller/run/examiner/disk_restarts.h"
 #include "controller/run/examiner/round_reads.h"
 
 #include <fmt/format.h>
@@ -37,7 +36,34 @@ constexpr Duration kSlowCountsMax = seconds(20);
 constexpr Duration kSlowCount = seconds(1);
 /// A round waits for unusual values only while their number falls at least this often.
 constexpr Duration kValuesStill = seconds(5);
+constexpr int kEntryTriesMax = 4;
+constexpr std::int64_t kSampledMarksMax = 24;
 constexpr std::size_t kMarksAlwaysRead = 2;  ///< These are the oldest and the newest.
+
+/// Counts the acknowledged writes for which `is_changed(count, earlier count)` holds at one of these places.
+/// Returns nothing if the answer lacks a place.
+template <class IsChanged>
+std::optional<std::int64_t> count_changed(const Footprints& earlier, const Footprints::Counts& places,
+                                          const Value& answer, IsChanged is_changed) {
+  const Value& counted = answer.member("places");
+  if (std::ranges::any_of(places, [&](const auto& each) { return counted.find(each.first) == nullptr; }))
+    return std::nullopt;
+  Footprints later = earlier;
+  later.add(make_op(kNemesisProcess, kMarkCount, {}, Value::Map{{"places", counted}}), 0);
+  std::int64_t changed = 0;
+  for (std::int64_t n = 1; n <= earlier.last_number(); ++n) {
+    const auto differs = [&](const auto& each) {
+      return is_changed(later.counts_of(n)[each.first], earlier.counts_of(n)[each.first]);
+    };
+    if (earlier.write(n).is_acknowledged && std::ranges::any_of(places, differs)) ++changed;
+  }
+  return changed;
+}
+
+/// The count does not matter to those who ask for this.
+Footprints::Counts only_read() {
+  return {{kReadPlace, 0}};
+}
 
 class MarkCounts final : public CommandWatch {
  public:
@@ -67,9 +93,24 @@ class MarkCounts final : public CommandWatch {
   bool run_final(MonotonicTime now) override {
     if (stage_ == Stage::kLoad && footprints_.count_open() == 0) {
       stage_ = Stage::kFinal;
+      final_began_ = now;
       wait_ = Wait{now};
     }
     return stage_ == Stage::kDone;
+  }
+
+  [[nodiscard]] ColdSample cold_sample() const override {
+    const Footprints::Counts places = footprints_.checked();
+    // A database that Ordeal reads by itself hides nothing. Only a control must show that it keeps its data.
+    const bool is_hidden = places.size() == 1 && places.contains(kReadPlace);
+    if (has_wrong_writes() || places.empty() || (!is_hidden && !plan_.control)) return {};
+    const auto loss = [this, places](const Value& answer) -> std::optional<std::string> {
+      const std::optional<std::int64_t> lacking = count_changed(footprints_, places, answer, std::less());
+      if (!lacking) return std::nullopt;
+      return *lacking == 0 ? "" : fmt::format("`read` lacked {}", plural(*lacking, "acknowledged write"));
+    };
+    return {
+        {{sample_request(places), loss}}, {agreeing_.begin(), agreeing_.end()}, make_op({}, kSetUpAgain, {})};
   }
 
  private:
@@ -84,6 +125,8 @@ class MarkCounts final : public CommandWatch {
     std::int64_t fewest_unusual = INT64_MAX;
     MonotonicTime values_progressed = began;
     int counts = 0;
+    NodeId entry = kNoNode;  ///< It is set if another entry has had all writes right already.
+    int failures = 0;
   };
 
   [[nodiscard]] Duration at(MonotonicTime time) const { return recorder_.since_start(time); }
@@ -100,8 +143,33 @@ class MarkCounts final : public CommandWatch {
       clients_.send({*std::move(op), node, Purpose::kDrawn, examiner_timeout(plan_)}, now, output);
   }
 
+  [[nodiscard]] bool is_first_final_count() const {
+    return stage_ == Stage::kFinal && wait_->counts == 0 && wait_->entry == kNoNode;
+  }
+
+  [[nodiscard]] bool has_wrong_writes() const {
+    return std::ranges::any_of(footprints_.wrong(), &Footprints::WrongWrite::is_violation);
+  }
+
+  /// Asks only for these places, and for only some marks if `read` takes one at a time.
+  [[nodiscard]] Op sample_request(const Footprints::Counts& places) const {
+    const std::int64_t last = footprints_.last_number();
+    Value::List marks;
+    for (std::int64_t n = footprints_.newest(); n > 0; n -= last / kSampledMarksMax + 1)
+      marks.emplace_back(n);
+    Value::List names;
+    for (const auto& [place, count] : places) names.emplace_back(place);
+    return make_op({}, kCountMarks, {},
+                   Value::Map{{"last", last},
+                              {"absent", absent_},
+                              {"all_rows", true},
+                              {"places", std::move(names)},
+                              {"marks", std::move(marks)}});
+  }
+
   void count(Now now, RunOutput& output) {
-    const bool is_whole = stage_ == Stage::kBaseline || (stage_ == Stage::kFinal && wait_->counts == 0);
+    const bool is_whole = stage_ == Stage::kBaseline || is_first_final_count();
+    if (wait_->entry != kNoNode) asked_ = wait_->entry;
     // Only a count that may accuse reads the old rows of a large table, because that is slow.
     const bool may_accuse = stage_ >= Stage::kFinal && (is_whole || !footprints_.wrong().empty());
     Value::Map request{
@@ -130,7 +198,8 @@ class MarkCounts final : public CommandWatch {
     ask(kCountMarks, std::move(request), kCountTimeout, now, output);
   }
 
-  /// All counts of a round go to one node, because replicas may lag. At the others, `read` must only work.
+  /// All counts of a round go to one node, because replicas may lag. At the others, `read` must only work
+  /// until the final count.
   [[nodiscard]] bool owes_reads() const {
     return footprints_.right().contains(kReadPlace) && readers_.has_success() && readers_.is_open();
   }
@@ -138,6 +207,32 @@ class MarkCounts final : public CommandWatch {
   void try_read(Now now, RunOutput& output) {
     ask_at(readers_.next(), make_op({}, kTryRead, {}, Value::Map{{"absent", absent_}}), kCountTimeout, now,
            output);
+  }
+
+  /// An entry that shows other writes than the rest without any fault has data of its own.
+  void compare_entry(NodeId node, const Value& answer) {
+    const std::optional<std::int64_t> changed =
+        count_changed(footprints_, only_read(), answer, std::not_equal_to());
+    readers_.answered(node, changed.has_value());
+    if (changed == 0) agreeing_.insert(node);
+    if (changed > 0) leave_entry(node, "it showed other writes than the rest before any fault");
+  }
+
+  void leave_entry(NodeId node, std::string_view why) {
+    tally_.leave_unchecked("nodes-unread", fmt::format("the data on {}, because {}", node_name(node), why));
+  }
+
+  /// Moves on to an entry that has not had its final count. Returns false if none is left.
+  bool count_at_next_entry(MonotonicTime now) {
+    if (agreeing_.size() < 2 || !footprints_.checked().contains(kReadPlace)) return false;
+    for (const NodeId node : agreeing_) {
+      if (nodes_.is_excused(node) || !counted_.insert(node).second) continue;
+      wait_ = Wait{now};
+      wait_->entry = node;
+      rest_until_ = now;
+      return true;
+    }
+    return false;
   }
 
   void take_tried_read(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
@@ -170,7 +265,10 @@ class MarkCounts final : public CommandWatch {
   }
 
   bool run_baseline(Now now, RunOutput& output) override {
-    if (owes_reads() && may_ask(now.monotonic)) try_read(now, output);
+    if (owes_reads() && may_ask(now.monotonic)) {
+      is_comparing_ = true;
+      ask_at(readers_.next(), sample_request(only_read()), kCountTimeout, now, output);
+    }
     if (stage_ != Stage::kBaseline) return !owes_reads();
     if (footprints_.count_open() > 0) return false;
     if (footprints_.count_acknowledged() >= kSampleWrites) {
@@ -192,6 +290,8 @@ class MarkCounts final : public CommandWatch {
     readers_.repeat(one_node_is_enough());
     if (stage_ == Stage::kLoad) wait_.reset();
     if (stage_ == Stage::kFinal) wait_ = Wait{healed_at_};
+    final_began_ = healed_at_;
+    counted_.clear();
   }
 
   void run_due(Now now, RunOutput& output) override {
@@ -221,6 +321,7 @@ class MarkCounts final : public CommandWatch {
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) override {
     if (reply.request.op.f == kTryRead) return take_tried_read(reply, now, output);
     const Value& answer = reply.completion.value;
+    if (std::exchange(is_comparing_, false)) return compare_entry(reply.request.node, answer);
     if (stage_ == Stage::kRows) {
       const Value* rows = reply.completion.type == OpType::kOk ? answer.find("rows") : nullptr;
       return finish(rows != nullptr ? *rows : Value(), now, output);
@@ -232,20 +333,24 @@ class MarkCounts final : public CommandWatch {
     if (reply.completion.type != OpType::kOk || answer.find("places") == nullptr)
       return take_failure(reply, now, output);
     const MonotonicTime previous = std::exchange(wait_->counted, reply.request.sent);
+    const bool is_first = is_first_final_count();
     ++wait_->counts;
     readers_.answered(reply.request.node, true);
     if (absent_.is_nil()) absent_ = answer.member("absent");
     wait_->failing_since.reset();
     if (!owes_reads()) starts_until_ = {};
-    append(kMarkCount,
-           {{"began", at(reply.request.sent).ns()},
-            {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
-            {"places", *answer.find("places")}},
-           now, output);
-    if (stage_ == Stage::kBaseline) return learn(answer, previous, now, output);
-    if (!plan_.control) differences_.add_count(answer, at(reply.request.sent));
-    if (stage_ == Stage::kFinal && wait_->counts == 1) name_unread_data(answer, connections_, tally_);
-    if (stage_ == Stage::kFinal) return conclude(now, output);
+    Value::Map line{{"began", at(reply.request.sent).ns()},
+                    {"quiet_since", stage_ == Stage::kBaseline ? 0 : at(wait_->began).ns()},
+                    {"places", *answer.find("places")}};
+    if (wait_->entry != kNoNode) line["entry"] = node_name(wait_->entry);
+    append(kMarkCount, std::move(line), now, output);
+    if (stage_ == Stage::kBaseline) {
+      agreeing_ = {reply.request.node};
+      return learn(answer, previous, now, output);
+    }
+    if (!plan_.control && wait_->entry == kNoNode) differences_.add_count(answer, at(reply.request.sent));
+    if (is_first) name_unread_data(answer, connections_, tally_);
+    if (stage_ == Stage::kFinal) return conclude(reply.request.node, now, output);
     fastest_count_ = std::min(fastest_count_.value_or(taken), taken);
     counting_time_ = counting_time_ + taken;
     follow_backlog(now, output);
@@ -254,6 +359,11 @@ class MarkCounts final : public CommandWatch {
   void take_failure(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
     const std::string read_error = detail_text(reply.completion.value, "read_error");
     asked_ = kNoNode;
+    // `read` has worked at as many entries as before, but these need not be the same ones.
+    if (wait_->entry != kNoNode && wait_->counts == 0 && ++wait_->failures == kEntryTriesMax) {
+      leave_entry(wait_->entry, "`read` failed there in the end");
+      return conclude_entry(now, output);
+    }
     const bool is_late = fails_too_long(reply, now);
     const bool is_overdue = is_late && !read_error.empty() && nodes_.had_faults() && !lacks_a_node();
     if (!read_error.empty() && stage_ != Stage::kBaseline)
@@ -345,6 +455,7 @@ class MarkCounts final : public CommandWatch {
                       footprint_text(common), footprint_line(common)));
     if (lenient.size() == right.size()) lenient.clear();
     if (has_only_stand_in) lenient = {kReadPlace};
+    acknowledgements_ = detail_texts(answer, "acknowledged");
     differences_.learn(right, lenient, at(wait_->counted) - kBaselineStill);
     Value::Map line{{"places", Value::Map(right.begin(), right.end())}};
     if (!stated.empty()) line["stated"] = true;
@@ -396,7 +507,7 @@ class MarkCounts final : public CommandWatch {
   /// Usually only the final count decides about wrong writes. A user who wants to look at the system needs to
   /// know before the next fault.
   bool keeps_round_open(MonotonicTime now) {
-    if (std::ranges::none_of(footprints_.wrong(), &Footprints::WrongWrite::is_violation)) return false;
+    if (!has_wrong_writes()) return false;
     if (now > wait_->began + plan_.expect_recovery) progress_ = Progress::kFailed;
     return true;
   }
@@ -422,19 +533,23 @@ class MarkCounts final : public CommandWatch {
   /// Restarts the next node whose disk has failed, because it may serve from memory what it could not write.
   /// Returns false if no such node is left.
   bool restart_failed_writer(MonotonicTime now, RunOutput& output) {
-    const auto next = faults_.failed_writers().upper_bound(restarted_);
+    const auto next = faults_.failed_writers().upper_bound(restarted_.empty() ? kNoNode : restarted_.back());
     if (next == faults_.failed_writers().end() || plan_.system.is_attached || lacks_a_node()) return false;
-    restarted_ = *next;
+    restarted_.push_back(*next);
     first_restart_ = first_restart_.value_or(now);
     starts_until_ = now + plan_.system.start_timeout;
     progress_ = Progress::kSettled;
-    faults_.restart({restarted_}, FaultRunner::Restart::kToReadDisk, now, output);
+    faults_.restart({*next}, FaultRunner::Restart::kToReadDisk, now, output);
     return true;
   }
 
-  void excuse_store_in_memory(MonotonicTime now, RunOutput& output) {
-    append(kOldWritesGone, {{"since", at(first_restart_.value()).ns()}}, now, output);
-    tally_.leave_unchecked("durability", in_memory_text(restarted_));
+  /// A store in memory loses them too, so a control has to decide.
+  void record_old_writes_gone(std::int64_t wrong, MonotonicTime now, RunOutput& output) {
+    Op line = old_writes_gone(
+        restarted_, fmt::format("{} gone, including some from before the first fault",
+                                plural(wrong, "acknowledged write") + (wrong == 1 ? " was" : " were")));
+    set_detail(line.value, "since", at(first_restart_.value()).ns());
+    append(line.f, *line.value.as_map(), now, output);
     finish({}, now, output);
   }
 
@@ -450,7 +565,7 @@ class MarkCounts final : public CommandWatch {
     is_waiting_ =
         nodes_.had_faults() && pending - footprints_.count_pending(at(healed_at_)) >= kTrailingWrites;
     if (is_waiting_ && !has_stall_) record_stall(pending, now, output);
-    const std::vector<std::int64_t> refused = find_refused_writes(footprints_, replies_);
+    const std::vector<std::int64_t> refused = find_refused_writes(footprints_, replies_, acknowledgements_);
     if (refused.empty()) return;
     append(kErrorReplies,
            {{"writes", Value::List(refused.begin(), refused.end())},
@@ -466,10 +581,18 @@ class MarkCounts final : public CommandWatch {
            footprints_.marks_to_read(at(wait_->began)).size() > kMarksAlwaysRead;
   }
 
+  /// One entry has all writes right.
+  void conclude_entry(MonotonicTime now, RunOutput& output) {
+    if (!count_at_next_entry(now) && !restart_failed_writer(now, output)) finish({}, now, output);
+  }
+
   /// Decides after each final count whether to count again, to send more writes, or to finish.
-  void conclude(MonotonicTime now, RunOutput& output) {
-    const std::int64_t unseen = footprints_.count_unseen(at(wait_->began));
-    const std::int64_t unusual = differences_.count_all();
+  void conclude(NodeId node, MonotonicTime now, RunOutput& output) {
+    // The databases and the values are the same for all entries.
+    const bool is_further = wait_->entry != kNoNode;
+    const std::int64_t unseen =
+        footprints_.count_unseen(at(wait_->began), is_further ? only_read() : footprints_.checked());
+    const std::int64_t unusual = is_further ? 0 : differences_.count_all();
     const std::int64_t wrong =
         std::ranges::count(footprints_.wrong(), true, &Footprints::WrongWrite::is_violation);
     // An unseen write outweighs all wrong ones, so that to read one is progress even if it proves wrong.
@@ -486,17 +609,18 @@ class MarkCounts final : public CommandWatch {
       if (!is_late) return;
       tally_.blame("marks-uncounted", fmt::format("`read` did not get through {}", plural(unseen, "mark")));
       stage_ = Stage::kDone;
-    } else if (wrong == 0 && (owes_soft_reads() || unusual > 0) && !is_late) {
+    } else if (wrong == 0 && !is_further && (owes_soft_reads() || unusual > 0) && !is_late) {
       if (wait_->counted >= wait_->began + kFinalStill && !std::exchange(has_told_values_, true))
         output.notes.push_back(fmt::format(
             "some writes differ from the first ones. Waiting for work in the background, for at least {}",
             print_duration(plan_.expect_recovery)));
     } else if (wrong == 0) {
-      if (wait_->counted >= wait_->began + kFinalStill && !restart_failed_writer(now, output))
-        finish({}, now, output);
+      if (!is_further && wait_->counted < wait_->began + kFinalStill) return;
+      counted_.insert(node);
+      conclude_entry(now, output);
     } else if (first_restart_ && footprints_.has_lost_baseline()) {
       // The restarted store may still be loading its files, so it gets the whole wait.
-      if (is_late) excuse_store_in_memory(now, output);
+      if (is_late) record_old_writes_gone(wrong, now, output);
     } else if (next_batch_ <= kBatchMax && std::ranges::any_of(footprints_.checked(), may_be_window)) {
       // More writes push the oldest rows out of a capped table, which shows it to be one. The batches grow,
       // because the oldest rows may be those of probes.
@@ -525,7 +649,7 @@ class MarkCounts final : public CommandWatch {
     if (is_waiting_) line["waiting"] = true;
     for (const std::int64_t number : stage_ == Stage::kRows ? examples() : std::vector<std::int64_t>())
       set_detail(line["replies"], std::to_string(number), shown_reply(number));
-    if (const Value found = differences_.conclude(at(wait_->began), plan_.expect_recovery); !found.is_nil())
+    if (const Value found = differences_.conclude(at(final_began_), plan_.expect_recovery); !found.is_nil())
       append(kDifferences, *found.as_map(), now, output);
     append(kMarksSettled, std::move(line), now, output);
     if (footprints_.checked().empty())
@@ -541,7 +665,12 @@ class MarkCounts final : public CommandWatch {
   Footprints footprints_;
   Differences differences_{footprints_};
   WriteReplies replies_;
+  std::vector<std::string> acknowledgements_;  ///< The user has listed these texts.
   RollCall readers_{nodes_};
+  bool is_comparing_ = false;  ///< The open request is the baseline's count at a further entry.
+  std::set<NodeId> agreeing_;  ///< These entries showed the same writes in the baseline.
+  std::set<NodeId> counted_;   ///< These have had their final count since the latest heal.
+  MonotonicTime final_began_;
   Value absent_;  ///< `read` ends like this for a mark that does not exist.
   Rng rng_{0};    ///< The workload uses no randomness.
   Stage stage_ = Stage::kBaseline;
@@ -554,9 +683,9 @@ class MarkCounts final : public CommandWatch {
   bool has_told_values_ = false;
   bool waits_for_values_ = true;  ///< It stays set until a round has waited in vain.
   bool has_trailed_ = false;
-  bool has_stall_ = false;   ///< The history has a stall since the latest heal.
-  bool is_waiting_ = false;  ///< In the end, the newest writes still wait for stalled work.
-  NodeId restarted_;         ///< This node was the latest to be restarted to read its disk.
+  bool has_stall_ = false;         ///< The history has a stall since the latest heal.
+  bool is_waiting_ = false;        ///< In the end, the newest writes still wait for stalled work.
+  std::vector<NodeId> restarted_;  ///< These were restarted to read their disks.
   std::optional<MonotonicTime> first_restart_;
   // These time the databases' part of the counts between the faults.
   std::optional<Duration> fastest_count_;

@@ -28,6 +28,10 @@ std::string error_pattern(std::string_view error) {
   return pattern;
 }
 
+bool has_error_text(std::string_view error) {
+  return !error.empty() && (!error.starts_with("ended with ") || error.find(": ") != std::string_view::npos);
+}
+
 bool is_same_error(std::string_view a, std::string_view b) {
   return error_pattern(a) == error_pattern(b);
 }

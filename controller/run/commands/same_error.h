@@ -11,5 +11,7 @@ namespace ordeal {
 /// from 400 to 599 and a number that follows the word `code`.
 [[nodiscard]] std::string error_pattern(std::string_view error);
 [[nodiscard]] bool is_same_error(std::string_view a, std::string_view b);
+/// False for a command that has left only its exit code, as `curl -sf` does for a 429 and for a 500.
+[[nodiscard]] bool has_error_text(std::string_view error);
 
 }  // namespace ordeal

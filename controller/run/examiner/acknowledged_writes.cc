@@ -10,15 +10,7 @@
 #include <vector>
 
 namespace ordeal {
-namespace {
 
-struct KeyAccess {
-  std::string f;  ///< r, w, append, or something unknown
-  Value key;
-  Value value;
-};
-
-/// An operation as the steps of a transaction.
 std::vector<KeyAccess> key_accesses(const Op& op) {
   const Value::List* list = op.value.as_list();
   if (op.f == "cas" && list != nullptr && list->size() == 2)
@@ -33,7 +25,11 @@ std::vector<KeyAccess> key_accesses(const Op& op) {
   return accesses;
 }
 
-}  // namespace
+bool is_blank(const Value& value) {
+  if (const auto step = as_micro_op(value)) return is_blank(*step->value);
+  if (const Value::List* list = value.as_list()) return std::ranges::all_of(*list, is_blank);
+  return value.is_nil() || value == Value(0);
+}
 
 bool model_allows_loss(const Plan& plan, const Workload& workload) {
   if (plan.maelstrom) return false;

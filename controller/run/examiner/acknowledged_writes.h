@@ -13,6 +13,17 @@
 
 namespace ordeal {
 
+struct KeyAccess {
+  std::string f;  ///< r, w, append, or something unknown
+  Value key;
+  Value value;
+};
+
+/// An operation as the steps of a transaction.
+[[nodiscard]] std::vector<KeyAccess> key_accesses(const Op& op);
+/// Whether a read with this answer has found no data.
+[[nodiscard]] bool is_blank(const Value& value);
+
 /// Whether the plan's own checkers accept a final read that lacks an acknowledged write.
 [[nodiscard]] bool model_allows_loss(const Plan& plan, const Workload& workload);
 

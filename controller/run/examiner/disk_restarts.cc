@@ -1,8 +1,10 @@
 #include "controller/run/examiner/disk_restarts.h"
 
+#include "checkers/detail_members.h"
 #include "checkers/micro_op.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/commands/command_terms.h"
+#include "controller/run/examiner/acknowledged_writes.h"
 
 #include <fmt/format.h>
 
@@ -11,12 +13,6 @@ namespace {
 
 constexpr std::size_t kOldKeysMax = 16;
 constexpr std::size_t kOldReadTag = SIZE_MAX;
-
-bool is_blank(const Value& value) {
-  if (const auto step = as_micro_op(value)) return is_blank(*step->value);
-  if (const Value::List* list = value.as_list()) return std::ranges::all_of(*list, is_blank);
-  return value.is_nil() || value == Value(0);
-}
 
 }  // namespace
 
@@ -44,7 +40,7 @@ void DiskRestarts::replied(const ExaminerClients::Reply& reply, MonotonicTime no
   }
   if (reply.request.tag != kOldReadTag) return;
   is_asking_ = false;
-  is_in_memory_ = is_ok && is_blank(reply.completion.value);
+  if (is_ok && is_blank(reply.completion.value)) gone_ = keys_touched(question.key, question.value);
   if (is_ok) return unread_.pop_back();
   ++turn_;
   rests_until_ = now + milliseconds(100);
@@ -52,7 +48,7 @@ void DiskRestarts::replied(const ExaminerClients::Reply& reply, MonotonicTime no
 
 bool DiskRestarts::restart_next(MonotonicTime now, RunOutput& output) {
   const std::set<NodeId>& failed = faults_.failed_writers();
-  const auto next = failed.upper_bound(restarted_);
+  const auto next = failed.upper_bound(restarted_.empty() ? kNoNode : restarted_.back());
   if (next == failed.end()) return false;
   const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
   const bool may_restart = std::ranges::none_of(nodes_.all(), is_excused) && !plan_.system.is_attached;
@@ -63,29 +59,23 @@ bool DiskRestarts::restart_next(MonotonicTime now, RunOutput& output) {
                                                      node_name(*next)));
     return false;
   }
-  restarted_ = *next;
+  restarted_.push_back(*next);
   first_restart_ = first_restart_.value_or(now);
-  faults_.restart({restarted_}, FaultRunner::Restart::kToReadDisk, now, output);
-  turn_ = std::ranges::find(nodes_.entries(), restarted_) - nodes_.entries().begin();
+  faults_.restart({*next}, FaultRunner::Restart::kToReadDisk, now, output);
+  turn_ = std::ranges::find(nodes_.entries(), *next) - nodes_.entries().begin();
   for (const auto& [keys, question] : old_reads_) unread_.push_back(question);
   return true;
 }
 
 void DiskRestarts::conclude(MonotonicTime now, RunOutput& output) {
-  if (std::ranges::any_of(blank_, [](const auto& read) { return read.second; })) {
-    is_in_memory_ = true;
-    recorder_.append(make_op(kNemesisProcess, kOldWritesGone, {},
-                             Value::Map{{"since", recorder_.since_start(first_restart_.value()).ns()}}),
-                     now, output);
-  }
-  if (is_in_memory_) tally_.leave_unchecked("durability", in_memory_text(restarted_));
-}
-
-std::string in_memory_text(NodeId restarted) {
-  return fmt::format(
-      "durability, because a restart of {} also lost writes from before the disk fault. It may keep its "
-      "data in memory",
-      node_name(restarted));
+  const auto blank = std::ranges::find_if(blank_, [](const auto& read) { return read.second; });
+  has_lost_old_writes_ = !gone_.empty() || blank != blank_.end();
+  if (!has_lost_old_writes_) return;
+  Op line = old_writes_gone(restarted_, fmt::format("{} had lost the writes from before the first fault",
+                                                    name_keys(gone_.empty() ? blank->first.first : gone_)));
+  // A cache has hidden the loss at first, so the repeated reads are in the history.
+  if (gone_.empty()) set_detail(line.value, "since", recorder_.since_start(first_restart_.value()).ns());
+  recorder_.append(std::move(line), now, output);
 }
 
 bool DiskRestarts::run_due(Now now, bool nodes_are_back, RunOutput& output) {
@@ -93,9 +83,8 @@ bool DiskRestarts::run_due(Now now, bool nodes_are_back, RunOutput& output) {
   if (!faults_.quiet() || nodes_.starting_until(now.monotonic))
     deadline_ = now.monotonic + std::max(plan_.expect_recovery, plan_.system.start_timeout);
   if (!faults_.quiet() || is_asking_) return false;
-  if (is_in_memory_) return true;
-  if (restarted_ == kNoNode || (unread_.empty() && nodes_are_back))
-    return !restart_next(now.monotonic, output);
+  if (!gone_.empty()) return true;
+  if (restarted_.empty() || (unread_.empty() && nodes_are_back)) return !restart_next(now.monotonic, output);
   // The final reads then name what does not answer.
   if (now.monotonic > deadline_ || faults_.count_crashed() > 0) return true;
   if (unread_.empty() || !nodes_are_back || now.monotonic < rests_until_) return false;

@@ -3,17 +3,12 @@
 // final reads the examiner stops and starts each node whose writes have failed, one at a time.
 //
 // After each restart it reads some keys that are older than the fault, outside the history. If one of those
-// is gone too, the system may keep its data in memory, and the final reads are not repeated.
+// is gone too, the final reads are not repeated. A control then shows whether the system keeps its data in
+// memory.
 
-#include "controller/run/examiner/examiner_part.h"
+#include "controller/run/examiner/cold_reads.h"
 
 namespace ordeal {
-
-/// The `f` of the nemesis's line if only the repeated reads show that, because a cache hid it at first.
-inline constexpr std::string_view kOldWritesGone = "old-writes-gone";
-
-/// What is then not checked, and why.
-[[nodiscard]] std::string in_memory_text(NodeId restarted);
 
 class DiskRestarts : private ExaminerPart {
  public:
@@ -25,7 +20,8 @@ class DiskRestarts : private ExaminerPart {
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now);
   /// `nodes_are_back`: all are alive since the latest fault. True: it is over.
   [[nodiscard]] bool run_due(Now now, bool nodes_are_back, RunOutput& output);
-  [[nodiscard]] bool needs_final_reads() const { return restarted_ != kNoNode && !is_in_memory_; }
+  [[nodiscard]] bool needs_final_reads() const { return !restarted_.empty() && gone_.empty(); }
+  [[nodiscard]] bool has_lost_old_writes() const { return has_lost_old_writes_; }
   /// After the repeated reads.
   void conclude(MonotonicTime now, RunOutput& output);
 
@@ -39,10 +35,11 @@ class DiskRestarts : private ExaminerPart {
   std::set<Value> old_keys_;
   std::map<std::vector<Value>, Op> old_reads_;  ///< of such keys, which found data
   std::vector<Op> unread_;                      ///< of those, since the latest restart
-  NodeId restarted_;                            ///< the latest
-  std::size_t turn_ = 0;                        ///< which entry node is asked
+  std::vector<NodeId> restarted_;
+  std::size_t turn_ = 0;  ///< which entry node is asked
   bool is_asking_ = false;
-  bool is_in_memory_ = false;
+  bool has_lost_old_writes_ = false;
+  std::vector<Value> gone_;  ///< the old keys of a read that found nothing after a restart
   MonotonicTime rests_until_;
   MonotonicTime deadline_;
 };

@@ -40,6 +40,7 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       baseline_(part_, recorder, rng.split("baseline")),
       share_(part_, baseline_, recorder, rng.split("shares")),
       disk_restarts_(part_, faults, recorder),
+      cold_(part_, pool, faults, recorder),
       quiescence_(part_),
       backlog_(plan, recorder),
       round_reads_(part_, rng.split("round-reads")),
@@ -72,6 +73,7 @@ void Examiner::load_completed(Op invoke, const Op& completion, MonotonicTime now
   load_sent_.erase(invoke.process);
   invoke.node = node;
   nodes_.completed(completion, kNoNode);
+  if (completion.type == OpType::kInfo && reads_cold()) warm_.doubt(invoke);
   recovery_.load_completed(invoke, completion, sent, now, output);
   count(invoke, completion, sent, now, /*of_load=*/true);
 }
@@ -102,6 +104,7 @@ void Examiner::recorded(const Op& event) {
 
 void Examiner::ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output) {
   if (invariant_.owns(ended.slot)) return invariant_.ended(std::move(ended));
+  if (cold_.owns(ended.slot)) return cold_.ended(std::move(ended));
   if (!clients_.owns(ended.slot)) return commands_->ended(std::move(ended));
   clients_.ended(std::move(ended));
   take_replies(now, output);
@@ -124,6 +127,7 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
       read_back_.replied(reply, now);
       disk_restarts_.replied(reply, now);
     }
+    if (reads_cold()) keep_for_cold_reads(reply);
     quiescence_.replied(reply);
     round_reads_.replied(reply);
     // The probe's key may be served while those of the load are not.
@@ -191,8 +195,9 @@ bool Examiner::run_baseline(Now now, RunOutput& output) {
 }
 
 void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
-  if (stage_ != Stage::kDone) health_.run_due(now.monotonic, no_fault, output);
-  if (!in_charge_ || stage_ == Stage::kDone) return;
+  if (stage_ >= Stage::kColdReads) return;
+  health_.run_due(now.monotonic, no_fault, output);
+  if (!in_charge_) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
   if (commands_ && stage_ <= Stage::kRecovery) commands_->watch(now, no_fault, output);
   if (races_ != nullptr && stage_ == Stage::kLoad) return;  // Any other request would disturb a play.
@@ -333,6 +338,7 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
   }
   if (!health_asked_ && !share_.run_due(now, output)) return RoundRecovery::kOpen;
   if (share_.is_doubtful()) return share_.has_failed() ? RoundRecovery::kFailed : RoundRecovery::kUnproven;
+  if (!health_asked_ && health_.awaits_exit(at)) return RoundRecovery::kOpen;
   if (!std::exchange(health_asked_, true)) probe_health(at, output);
   if (health_.is_probing() || !serves) return RoundRecovery::kOpen;
   if (health_.last_probe_failed()) return RoundRecovery::kFailed;
@@ -372,14 +378,42 @@ bool Examiner::run_recovery(Now now, RunOutput& output) {
 }
 
 bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
-  if (stage_ != Stage::kHealth) {
+  if (stage_ < Stage::kHealth) {
     const bool is_over = run_last_requests(now, changes_open, output);
     take_replies(now.monotonic, output);
     if (!is_over || faults_.is_restarting()) return false;
     enter(Stage::kHealth);
     if (thorough_ && tally_.blames().empty()) probe_health(now.monotonic, output);
   }
-  return !health_.is_probing();
+  if (health_.is_probing()) return false;
+  if (stage_ == Stage::kHealth) begin_cold_reads(now.monotonic);
+  return cold_.run_due(now, output);
+}
+
+bool Examiner::reads_cold() const {
+  return (plan_.may_play_control || plan_.control) && system_kind(plan_).has_client_programs &&
+         examiner_watches_load(plan_) && !has_own_workload(plan_) && !workload_.follows_clients();
+}
+
+void Examiner::keep_for_cold_reads(const ExaminerClients::Reply& reply) {
+  const auto& [request, completion] = reply;
+  if (request.purpose == ExaminerClients::Purpose::kFinal && completion.type == OpType::kOk)
+    warm_.read(request.op, request.node, completion.value);
+  if (completion.type == OpType::kInfo || (stage_ >= Stage::kLastRound && completion.type == OpType::kOk))
+    warm_.doubt(request.op);
+}
+
+/// They come last, because a restart would cure what the other checks look for.
+void Examiner::begin_cold_reads(MonotonicTime now) {
+  enter(Stage::kColdReads);
+  if (!thorough_ || !tally_.blames().empty() || health_.last_probe_failed() || share_.is_doubtful() ||
+      disk_restarts_.has_lost_old_writes() || faults_.count_crashed() > 0)
+    return;
+  for (const Op& open : clients_.open_requests()) warm_.doubt(open);
+  std::vector<NodeId> nodes = cold_.suspects();
+  std::erase_if(nodes, [&](NodeId node) { return health_.has_finished(node); });
+  if (!nodes.empty())
+    cold_.begin(commands_ ? commands_->cold_sample() : warm_.sample(), std::move(nodes), now);
 }
 
 bool Examiner::run_reads(Now now, bool changes_open, RunOutput& output) {
@@ -437,6 +471,7 @@ void Examiner::stop(MonotonicTime now, RunOutput& output) {
   clients_.abandon(output);
   if (commands_) commands_->stop(output);
   invariant_.stop(output);
+  cold_.stop(output);
   recovery_.stop(now, output);
   health_.stop(now, output);
 }

@@ -15,6 +15,7 @@
 #include "controller/run/examiner/round_reads.h"
 #include "controller/run/examiner/served_share.h"
 #include "controller/run/examiner/visits.h"
+#include "controller/run/examiner/warm_answers.h"
 #include "controller/run/races/race_rounds.h"
 
 #include <map>
@@ -45,7 +46,8 @@ class Examiner {
   void load_completed(Op invoke, const Op& completion, MonotonicTime now, RunOutput& output);
   void recorded(const Op& event);
   [[nodiscard]] bool owns(ClientPool::Slot slot) const {
-    return clients_.owns(slot) || invariant_.owns(slot) || (commands_ && commands_->owns(slot));
+    return clients_.owns(slot) || invariant_.owns(slot) || cold_.owns(slot) ||
+           (commands_ && commands_->owns(slot));
   }
   void ended(ClientPool::Ended ended, MonotonicTime now, RunOutput& output);
 
@@ -94,8 +96,8 @@ class Examiner {
   void begin_recovery(bool thorough, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool run_recovery(Now now, RunOutput& output);
 
-  /// The final reads, the last round of changes, and the health checks. `changes_open`: an operation that is
-  /// not a final read has not ended. True: all are over.
+  /// The final reads, the last round of changes, the health checks and the cold reads. `changes_open`: an
+  /// operation that is not a final read has not ended. True: all are over.
   [[nodiscard]] bool run_final_reads(Now now, bool changes_open, RunOutput& output);
   /// What is still open has no known outcome.
   void stop(MonotonicTime now, RunOutput& output);
@@ -116,6 +118,7 @@ class Examiner {
     kLastRound,
     kShares,
     kHealth,
+    kColdReads,
     kDone
   };
 
@@ -126,6 +129,10 @@ class Examiner {
   [[nodiscard]] bool nodes_are_back() const;
   void ask_absent_nodes(Now now, RunOutput& output);
   void read_unread_sets(Now now, RunOutput& output);
+  /// Whether the cold reads are those of a built-in workload.
+  [[nodiscard]] bool reads_cold() const;
+  void keep_for_cold_reads(const ExaminerClients::Reply& reply);
+  void begin_cold_reads(MonotonicTime now);
   void probe_health(MonotonicTime now, RunOutput& output);
   void count(const Op& invoke, const Op& completion, MonotonicTime sent, MonotonicTime now, bool of_load);
   void take_replies(MonotonicTime now, RunOutput& output);
@@ -148,6 +155,8 @@ class Examiner {
   Baseline baseline_;
   ServedShare share_;
   DiskRestarts disk_restarts_;
+  WarmAnswers warm_;
+  ColdReads cold_;
   Quiescence quiescence_;
   Backlog backlog_;
   RoundReads round_reads_;

@@ -54,6 +54,13 @@ void ExaminerClients::record(Op event, const Request& request) {
   record_(std::move(event), request.purpose == Purpose::kFinal);
 }
 
+std::vector<Op> ExaminerClients::open_requests() const {
+  std::vector<Op> requests;
+  requests.reserve(open_.size());
+  for (const auto& [slot, request] : open_) requests.push_back(request.op);
+  return requests;
+}
+
 std::uint32_t ExaminerClients::count_open(NodeId node, Duration timeout_min) const {
   return static_cast<std::uint32_t>(std::ranges::count_if(open_, [&](const auto& each) {
     return each.second.node == node && each.second.timeout >= timeout_min;

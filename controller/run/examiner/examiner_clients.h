@@ -58,6 +58,7 @@ class ExaminerClients {
   /// Ends the open requests with an unknown outcome. Nothing can be sent afterwards.
   void abandon(RunOutput& output);
 
+  [[nodiscard]] std::vector<Op> open_requests() const;
   [[nodiscard]] bool is_idle() const { return open_.empty(); }
   [[nodiscard]] std::uint32_t count_open(NodeId node, Duration timeout_min = {}) const;
 

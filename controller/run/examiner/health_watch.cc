@@ -1,6 +1,7 @@
 #include "controller/run/examiner/health_watch.h"
 
 #include "controller/plan/stand_ins.h"
+#include "controller/plan/system_kind.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,6 +14,8 @@ constexpr Duration kSteadyAfter = seconds(3);
 constexpr Duration kSteadyAtStartWithin = seconds(10);
 /// A worker connects to its database only when the first requests have passed the queue.
 constexpr Duration kConnectedAfter = milliseconds(2500);
+/// Exits that lie further apart are those of different faults.
+constexpr Duration kExitGapMax = seconds(12);
 constexpr Duration kCheckupGap = milliseconds(500);
 
 std::string dependencies_text(const Dependencies& dependencies) {
@@ -31,6 +34,7 @@ HealthWatch::HealthWatch(const Plan& plan, bool in_charge, Recorder& recorder, T
     : plan_(plan),
       aims_(plan.random_faults && plan.random_faults->follows_dependencies),
       is_active_(in_charge && (aims_ || !plan.system.node_names.empty())),
+      follows_restarts_(is_active_ || (in_charge && system_kind(plan).has_folder)),
       recorder_(recorder),
       tally_(tally) {
   learned_.running = roles_in_use(plan);
@@ -55,18 +59,24 @@ bool HealthWatch::run_starting(MonotonicTime now, RunOutput& output) {
 
 void HealthWatch::run_due(MonotonicTime now, bool no_fault, RunOutput& output) {
   had_faults_ = had_faults_ || !no_fault;
-  if (!no_fault) stop(now, output);
-  if (!is_active_ || open_ || (first_asked_ && now < asked_ + kCheckupGap && probe_began_ <= asked_)) return;
+  if (!no_fault) {
+    stop(now, output);
+    last_fault_ = now;
+    quiet_exits_ = late_exits_ = 0;
+  }
+  if (!follows_restarts_ || open_ || (first_asked_ && now < asked_ + kCheckupGap && probe_began_ <= asked_))
+    return;
   asked_ = now;
   if (!first_asked_) first_asked_ = now;
   // Attached nodes may have changed places.
-  output.checkup = open_ = {no_fault && !(had_faults_ && plan_.system.is_attached), is_probing()};
+  output.checkup =
+      open_ = {is_active_ && no_fault && !(had_faults_ && plan_.system.is_attached), is_probing()};
 }
 
 void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& output) {
   const bool has_health = std::exchange(open_, std::nullopt).value().health;
   std::erase_if(learned_.running, [&](const auto& role) {
-    if (checkup.running.contains(role.first)) return false;
+    if (!is_active_ || checkup.running.contains(role.first)) return false;
     finished_.insert(role.second.begin(), role.second.end());
     output.notes.push_back(
         fmt::format("note: {} has exited with code 0, so it counts as a one-off job", role.first));
@@ -83,15 +93,30 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
   for (const auto& [node, count] : checkup.restarts) {
     const std::int64_t added = count - (restarts_.contains(node) ? restarts_.at(node).first : 0);
     if (added <= 0) continue;
+    if (restarts_.contains(node) && std::ranges::count(looping_before_, node) == 0)
+      follow_exit(now - restarts_.at(node).second, now);
     restarts_[node] = {count, now};
     if (std::ranges::count(looping_before_, node) == 0) last_unwell_ = now;
-    if (!load_began_) continue;
+    if (is_active_ && !load_began_) continue;
     learned_.restarts[node] += added;
     recorder_.append(
         make_op(kNemesisProcess, kNodeRestarted, {}, Value::Map{{"node", node_name(node)}, {"times", added}}),
         now, output);
   }
   if (has_health && is_probing() && probe_began_ <= asked_) follow_probe(checkup, now, output);
+}
+
+void HealthWatch::follow_exit(Duration gap, MonotonicTime now) {
+  // The health probe of an application finds the faster loops.
+  if (!had_faults_ || last_fault_ >= asked_ || gap > kExitGapMax || (is_active_ && gap < kSteadyAfter))
+    return;
+  const Duration limit =
+      plan_.expect_recovery + (plan_.system.declares_start_timeout ? plan_.system.start_timeout : Duration());
+  ++quiet_exits_;
+  if (now > std::max(last_fault_, postponed_until_) + limit + kCheckupGap) ++late_exits_;
+  // The verdict then has its evidence, so no round waits any more.
+  has_seen_loop_ = has_seen_loop_ || (late_exits_ >= kLateExitsMin && quiet_exits_ >= kAccusedExitsMin);
+  awaits_exit_until_ = has_seen_loop_ ? now : now + gap * 3 / 2 + seconds(1);
 }
 
 std::vector<NodeId> HealthWatch::looping() const {

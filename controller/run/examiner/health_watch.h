@@ -13,10 +13,14 @@ namespace ordeal {
 inline constexpr std::string_view kNodeRestarted = "node-restarted";
 inline constexpr std::string_view kNodeExited = "node-exited";  ///< and a fault excuses that
 inline constexpr std::string_view kHealthProbe = "health-probe";
+/// So many exits after a round's limit ask for a control.
+inline constexpr std::int64_t kLateExitsMin = 2;
+/// Fewer since the heal may be the chance of a program that exits now and then.
+inline constexpr std::int64_t kAccusedExitsMin = 4;
 
 class HealthWatch {
  public:
-  /// All references must outlive this. It does nothing for a system without components.
+  /// All references must outlive this. Of a system without components, it follows only the restarts.
   HealthWatch(const Plan& plan, bool in_charge, Recorder& recorder, Tally& tally);
 
   /// Once the system serves. True: it is known which components run steadily, so the load may begin.
@@ -30,6 +34,8 @@ class HealthWatch {
   /// The limit of a probe counts from this time at the earliest.
   void postpone_limits(MonotonicTime until) { postponed_until_ = until; }
   [[nodiscard]] bool is_probing() const { return probe_began_.has_value(); }
+  /// A node has exited twice without a fault, some seconds apart. The round must wait whether that goes on.
+  [[nodiscard]] bool awaits_exit(MonotonicTime now) const { return now < awaits_exit_until_; }
   [[nodiscard]] bool last_probe_failed() const { return last_probe_failed_; }
   /// An open probe ends with an unknown outcome.
   void stop(MonotonicTime now, RunOutput& output) { record(OpType::kInfo, {}, "", now, output); }
@@ -40,12 +46,14 @@ class HealthWatch {
 
  private:
   [[nodiscard]] std::vector<NodeId> looping() const;
+  void follow_exit(Duration gap, MonotonicTime now);
   void follow_probe(const Checkup& checkup, MonotonicTime now, RunOutput& output);
   void record(OpType type, Value::Map value, std::string error, MonotonicTime now, RunOutput& output);
 
   const Plan& plan_;
   const bool aims_;  ///< the random faults follow the connections
   const bool is_active_;
+  const bool follows_restarts_;
   Recorder& recorder_;
   Tally& tally_;
   Checkup learned_;
@@ -56,6 +64,13 @@ class HealthWatch {
   MonotonicTime asked_;                                                ///< for the latest checkup
   std::map<NodeId, std::pair<std::int64_t, MonotonicTime>> restarts_;  ///< how many, and when that was news
   std::vector<NodeId> looping_before_;
+  MonotonicTime last_fault_;  ///< when one was last active
+  MonotonicTime awaits_exit_until_;
+  bool has_seen_loop_ = false;
+  // Since the latest fault.
+  std::int64_t quiet_exits_ = 0;
+  std::int64_t late_exits_ = 0;  ///< after the limit
+
   std::optional<MonotonicTime> probe_began_;
   MonotonicTime postponed_until_;
   bool permanent_ = false;

@@ -106,13 +106,9 @@ void ReadBack::list_reads(MonotonicTime now) {
   }
   if (only_probes()) {
     if (recovered_) tally_.waive_final_reads();
-    if (plays_races(plan_)) return;
-    // The nodes of an application share their data.
-    if (counts_marks(plan_) && (plan_.nodes == 1 || !plan_.system.node_names.empty())) return;
-    return tally_.leave_unchecked(
-        "no-final-reads", counts_marks(plan_)
-                              ? "whether all nodes have the same data, because the marks are counted at one"
-                              : "the final state of each node, because this workload has no final reads");
+    if (plays_races(plan_) || counts_marks(plan_)) return;
+    return tally_.leave_unchecked("no-final-reads",
+                                  "the final state of each node, because this workload has no final reads");
   }
   if (apart.empty()) return;
   tally_.leave_unchecked(

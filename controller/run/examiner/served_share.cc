@@ -1,5 +1,6 @@
 #include "controller/run/examiner/served_share.h"
 
+#include "checkers/detail_members.h"
 #include "controller/plan/system_kind.h"
 
 #include <cmath>
@@ -7,11 +8,10 @@
 namespace ordeal {
 namespace {
 
-/// The score that settles a trend without a relapse. Each relapse adds half as much, or a node that serves
-/// half of its requests would get there by luck in the end.
-constexpr std::int64_t kScoreMin = 8;
-constexpr std::int64_t kScoreMax = 60;
-constexpr std::int64_t kRefusalCost = 7;
+/// The streak that settles a trend without a relapse. Each relapse doubles it, or a node that fails one
+/// request in ten would get there by luck.
+constexpr std::int64_t kStreakMin = 8;
+constexpr std::int64_t kStreakMax = 48;
 constexpr std::int64_t kRelapsesMin = 3;
 /// Then the node has stopped serving altogether, as a former leader may.
 constexpr std::int64_t kRefusalsInARowMax = 40;
@@ -25,10 +25,28 @@ double refusal_bound(const ServedCount& count, double z) {
   return (refused + z * z / 2 + z * std::sqrt(refused * (all - refused) / all + z * z / 4)) / (all + z * z);
 }
 
+/// A system with refusals in its baseline need not outdo its usual streak.
+std::int64_t streak_needed(std::int64_t relapses, const ServedCount& before) {
+  const std::int64_t usual = before.refused == 0 ? kStreakMax : before.served / before.refused;
+  return std::min({kStreakMin << std::min<std::int64_t>(relapses, 3), usual, kStreakMax});
+}
+
 }  // namespace
 
-bool refuses_more(const ServedCount& before, const ServedCount& after) {
-  return before.all() > 0 && after.all() > 0 && refusal_bound(after, -3) > refusal_bound(before, 3);
+bool refuses_more(const ServedCount& before, const ServedCount& after, double usual_deviations) {
+  return before.all() > 0 && after.all() > 0 &&
+         refusal_bound(after, -3) > refusal_bound(before, usual_deviations);
+}
+
+bool refuses_clearly_more(const ServedCount& before, const ServedCount& after) {
+  // A long baseline must not make a control of every rare error.
+  constexpr double kShareMin = 0.01;
+  return refuses_more(before, after, /*usual_deviations=*/1) && refusal_bound(after, -3) > kShareMin;
+}
+
+std::pair<ServedCount, ServedCount> counts_of_share_probe(const Value& probe) {
+  return {{detail_number(probe, "served_before"), detail_number(probe, "refused_before")},
+          {detail_number(probe, "served"), detail_number(probe, "refused")}};
 }
 
 void ServedShare::fault_active(MonotonicTime now) {
@@ -54,13 +72,12 @@ void ServedShare::completed(const Op& invoke, const Op& completion, MonotonicTim
   if (is_answer(completion)) {
     latency_ = now - sent;
     trend.refusals_in_a_row = 0;
-    trend.score = std::min(trend.score + 1, kScoreMax);
-    trend.is_settled =
-        trend.is_settled || trend.score >= std::min(kScoreMin + trend.relapses * kScoreMin / 2, kScoreMax);
+    trend.is_settled = ++trend.streak >= streak_needed(trend.relapses, *baseline_.steady(service));
   } else {
     trend.relapses += trend.refusals_in_a_row++ == 0 ? 1 : 0;
-    trend.score = std::max<std::int64_t>(trend.score - kRefusalCost, 0);
-    trend.is_settled = trend.is_settled && trend.score > 0;
+    trend.streak = 0;
+    trend.is_settled = false;
+    trend.was_fast = now - sent < kSlowRefusal;
     trend.last_refused = sent;
     trend.error = completion.error;
   }
@@ -141,6 +158,7 @@ void ServedShare::record(const NodeService& service, const Trend& trend, Monoton
                                {"refused", trend.alone.refused},
                                {"served_before", before.served},
                                {"refused_before", before.refused}});
+  if (trend.was_fast) set_detail(line.value, "fast", true);
   line.error = trend.error;
   recorder_.append(std::move(line), now, output);
 }

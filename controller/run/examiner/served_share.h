@@ -2,8 +2,8 @@
 // Recovered means as in the baseline. Recovery (recovery.h) waits for the first success of each kind of
 // operation. This goes on from there, and finds a node that serves only some of its requests for good.
 //
-// Each success after the fault adds to a score, and each refusal takes more away. A high score settles the
-// matter. Otherwise the examiner asks alone, one request at a time, so that neither conflicts nor overload
+// A streak of successes after the fault settles the matter. A refusal opens it again, and asks for a longer
+// streak. Otherwise the examiner asks alone, one request at a time, so that neither conflicts nor overload
 // explain a refusal. It records both counts in a share probe, and verdict/shares.cc compares them.
 
 #include "controller/run/examiner/baseline.h"
@@ -11,10 +11,17 @@
 namespace ordeal {
 
 inline constexpr std::string_view kShareProbe = "share-probe";
+/// A stall of the machine can explain a refusal that took this long, as it can a timeout.
+inline constexpr Duration kSlowRefusal = milliseconds(500);
 
 /// Whether the share of refusals has grown, beyond the Wilson bounds of both counts at three standard
 /// deviations.
-[[nodiscard]] bool refuses_more(const ServedCount& before, const ServedCount& after);
+[[nodiscard]] bool refuses_more(const ServedCount& before, const ServedCount& after,
+                                double usual_deviations = 3);
+/// Whether it has grown by enough to ask for a control, which has more requests than the baseline.
+[[nodiscard]] bool refuses_clearly_more(const ServedCount& before, const ServedCount& after);
+/// Those before the first fault, and those after the limit.
+[[nodiscard]] std::pair<ServedCount, ServedCount> counts_of_share_probe(const Value& probe);
 /// Too many for a valid run, also without that proof.
 [[nodiscard]] inline bool refuses_many(const ServedCount& count) {
   return count.refused * 5 > count.all();
@@ -45,7 +52,7 @@ class ServedShare : private ExaminerPart {
  private:
   /// Since the first success after the latest fault.
   struct Trend {
-    std::int64_t score = 0;
+    std::int64_t streak = 0;
     std::int64_t relapses = 0;  ///< refusals that followed a success
     std::int64_t refusals_in_a_row = 0;
     bool is_settled = false;
@@ -53,6 +60,7 @@ class ServedShare : private ExaminerPart {
     bool succeeded_alone = false;
     MonotonicTime last_refused;  ///< when that request was sent
     std::string error;
+    bool was_fast = false;  ///< that refusal, so that no stall explains it
   };
 
   void ask(const NodeService& service, const Trend& trend, Now now, RunOutput& output);

@@ -373,6 +373,7 @@ class CommandClient {
       set_detail(answer["places"], kReadPlace, *std::move(runs));
     }
     if (settings_.atomic) answer["atomic"] = true;
+    answer["acknowledged"] = Value::List(settings_.acknowledged.begin(), settings_.acknowledged.end());
     return ok_with(std::move(answer));
   }
 

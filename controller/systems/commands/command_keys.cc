@@ -139,7 +139,8 @@ std::vector<Field> load_fields(SystemDescription& system) {
       fields.end(),
       {sorted_field("requests", commands.requests, read_request, std::ref(system)),
        map_field("footprint", commands.footprint, read_marks), part_field("values", commands, read_values),
-       texts_field("ignore", commands.ignore), boolean_field("atomic", commands.atomic)});
+       texts_field("ignore", commands.ignore), boolean_field("atomic", commands.atomic),
+       texts_field("acknowledged", commands.acknowledged)});
   return fields;
 }
 
@@ -159,7 +160,7 @@ void complete_load(const YamlNode& node, SystemDescription& system) {
   if (commands.requests.empty() && !tests)
     fail(node, "commands lacks `write` or `test`. Add one of them, or a request under `requests`");
   if (commands.requests.empty())
-    refuse_keys(node, {"read", "footprint", "values", "ignore", "atomic"}, "`write`");
+    refuse_keys(node, {"read", "footprint", "values", "ignore", "atomic", "acknowledged"}, "`write`");
   if (tests && std::ranges::count(system.options, "port", &SystemOption::name) == 0)
     fail(node.at(kTestCommand),
          "commands.test needs the option `port`, at which Ordeal sees whether a node serves. Add `options: "
@@ -194,7 +195,8 @@ void read_commands(const YamlNode& node, const std::string& path, SystemDescript
   if (has_load(node)) {
     for (Field& field : load_fields(system)) fields.push_back(std::move(field));
   } else {
-    refuse_keys(node, {"setup", "read", "footprint", "values", "ignore", "atomic"}, "`write` or `test`");
+    refuse_keys(node, {"setup", "read", "footprint", "values", "ignore", "atomic", "acknowledged"},
+                "`write` or `test`");
   }
   read_map(node, path, fields);
   if (system.commands) complete_load(node, system);

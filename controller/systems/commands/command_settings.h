@@ -33,6 +33,7 @@ struct Settings {
   std::map<std::string, std::map<std::string, std::string>> values;
   std::vector<std::string> ignore;
   bool atomic = false;
+  std::vector<std::string> acknowledged;
   std::vector<std::string> requests;
   /// A wrong count in these places only differs, unless `footprint` names them.
   std::vector<std::string> soft_places;
@@ -72,6 +73,7 @@ inline void json_fields(JsonFields& json, Settings& settings) {
   json.field("with_volumes", settings.with_volumes);
   json.field("ignore", settings.ignore);
   json.field("atomic", settings.atomic);
+  json.field("acknowledged", settings.acknowledged);
   json.field("requests", settings.requests);
   json.field("folder", settings.folder);
   json.field("scratch", settings.scratch);

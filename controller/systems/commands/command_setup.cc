@@ -165,6 +165,7 @@ commands::Settings settings_of(const CommandRun& run, const SystemCommands& give
   settings.values = given.values;
   settings.ignore = given.ignore;
   settings.atomic = given.atomic;
+  settings.acknowledged = given.acknowledged;
   settings.requests = given.requests;
   settings.folder = folder;
   for (const auto& [name, nodes] : stand_ins_of(run.plan)) {

@@ -104,9 +104,9 @@ void doubt_error_replies(const RoundFacts& facts, const Footprints& footprints, 
       if (const std::int64_t* number = each.as_int();
           number != nullptr && *number >= 1 && *number <= footprints.last_number())
         decision.doubts.push_back(
-            {footprints.write(*number).ended, "`write` succeeded, but its reply stated an error"});
+            {footprints.write(*number).ended, "`write` succeeded, but its reply was not the usual one"});
     }
-    const std::string what = fmt::format("`write` exited with 0 for {} whose reply states an error",
+    const std::string what = fmt::format("`write` exited with 0 for {} whose reply the baseline never had",
                                          plural(writes.size(), "missing write"));
     const std::string replies =
         detail_text(line, "reply").empty()
@@ -115,7 +115,9 @@ void doubt_error_replies(const RoundFacts& facts, const Footprints& footprints, 
                   ". One such reply is {} and the usual one is {}", detail_text(line, "reply"),
                   detail_text(line, "usual_reply").empty() ? "empty" : detail_text(line, "usual_reply"));
     constexpr const char* kAdvice =
-        "Make `write` fail then, for example by adding `| grep -q WORD` with a word that only a success has";
+        "If that is a refusal, make `write` fail then, for example by adding `| grep -q WORD` with a word "
+        "that "
+        "only a success has. If it is a promise, add `acknowledged: [WORD]` to `commands`, with a word of it";
     decision.vacuous.emplace(decision.vacuous.begin(), "error-replies",
                              fmt::format("{}{}. {}", what, replies, kAdvice));
     // An invalid run loses its reasons for being vacuous.

@@ -22,7 +22,7 @@ namespace ordeal::verdict {
 inline constexpr const char* kPageAdvice =
     "`read` shows only the first writes. If it prints one page, correct it";
 
-/// If `write` has succeeded although its reply stated an error, that round proves nothing.
+/// If `write` has succeeded with a reply that may be a refusal, that round proves nothing.
 void doubt_error_replies(const RoundFacts& facts, const Footprints& footprints, Decision& decision);
 /// After what time a fault cut that run of `test` short since which the suite has not recovered.
 [[nodiscard]] std::optional<Duration> test_cut_short(const RoundFacts& facts);

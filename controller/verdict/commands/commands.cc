@@ -86,7 +86,9 @@ std::string wait_text(const Footprints::Write& write, const Footprints::WrongWri
 void accuse_write(const RoundFacts& facts, const Footprints& footprints, const Footprints::WrongWrite& wrong,
                   const Op& settled, FindingBuilder& builder) {
   const Footprints::Write& write = footprints.write(wrong.number);
-  const std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
+  std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
+  if (!footprints.further_entry().empty())
+    left += fmt::format(" at {}, unlike at another entry", terminal_text(footprints.further_entry()));
   const bool needs_no_fault = std::ranges::any_of(footprints.habits(), [&](const auto& each) {
     return each.second == Habit::kErrs &&
            footprints.counts_of(wrong.number)[each.first] != footprints.right().at(each.first);
@@ -98,6 +100,15 @@ void accuse_write(const RoundFacts& facts, const Footprints& footprints, const F
              footprint_text(footprints.checked()),
              needs_no_fault ? "This also happens without faults" : suspects_text(facts, wrong.from, wrong.to),
              wait_text(write, wrong, settled)));
+}
+
+/// Empty if there are no such writes.
+std::string half_done_words(const Footprints& footprints, const std::vector<std::int64_t>& numbers) {
+  if (numbers.empty()) return {};
+  return fmt::format(
+      "{} with an unknown outcome ended half done. One such write is {}, which left {} instead of {}",
+      plural(numbers.size(), "write"), terminal_text(footprints.write(numbers.front()).mark),
+      footprint_text(checked_counts_of(footprints, numbers.front())), footprint_text(footprints.checked()));
 }
 
 Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
@@ -113,7 +124,7 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   Value::List examples;
   if (const std::int64_t number = footprints.right_example(); number > 0)
     examples.push_back(example_of(footprints, number, "right", final_line));
-  std::int64_t unfinished = 0;
+  std::vector<std::int64_t> unfinished;
   const std::vector<report::TimeBounds> restarts = restart_times(facts);
   for (const Footprints::WrongWrite& wrong : footprints.wrong()) {
     const auto may_be_cause = [&](const auto& restart) {
@@ -124,8 +135,10 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
       continue;
     }
     const DefectWords& words = words_of(wrong.defect);
-    unfinished += wrong.is_violation ? 0 : 1;
-    if (!wrong.is_violation) continue;
+    if (!wrong.is_violation) {
+      unfinished.push_back(wrong.number);
+      continue;
+    }
     if (builder.figure(words.code) == 0)
       examples.push_back(example_of(footprints, wrong.number, words.state, final_line));
     accuse_write(facts, footprints, wrong, history.op(settled.back()), builder);
@@ -137,15 +150,12 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
           fmt::format("{} {} {}", report::count_words(count), count == 1 ? "is" : "are", words.state));
   }
   if (!totals.empty()) builder.note("examples", std::move(examples));
-  const ShownDifferences shown = judge_differences(facts, footprints, builder);
+  const ShownDifferences shown =
+      judge_differences(facts, footprints, half_done_words(footprints, unfinished), builder);
   totals.insert(totals.end(), shown.totals.begin(), shown.totals.end());
   name_unchecked_places(footprints, shown.places, builder);
-  if (unfinished > 0)
-    builder.leave_unchecked("half-done", fmt::format("{} with an unknown outcome, which ended half done. To "
-                                                     "forbid that, add `atomic: true` to `commands`",
-                                                     plural(unfinished, "write")));
   builder.count("acknowledged", footprints.count_acknowledged());
-  builder.count("unknown-half-done", unfinished);
+  builder.count("unknown-half-done", std::ssize(unfinished));
   const std::string acknowledged = report::count_words(footprints.count_acknowledged());
   std::string apart = builder.figure("excused") > 0 ? ", apart from those that Ordeal's own restart hit" : "";
   if (const std::int64_t pending = footprints.count_pending(history.time(settled.back())); pending > 0)
@@ -208,10 +218,11 @@ Duration marks_checked_until(const HistoryTable& history, const Decision& decisi
   return footprints.count_pending(end) > 0 ? footprints.pending_since() : end;
 }
 
-std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history) {
+std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history, bool are_violations) {
   std::vector<TimedAnomaly> all;
   for (const Footprints::WrongWrite& wrong : follow_footprints(history).wrong()) {
-    if (wrong.is_violation) all.push_back({words_of(wrong.defect).code, wrong.from, wrong.to});
+    if (wrong.is_violation == are_violations)
+      all.push_back({are_violations ? words_of(wrong.defect).code : kDiffers, wrong.from, wrong.to});
   }
   return all;
 }

@@ -19,7 +19,7 @@ namespace {
 
 constexpr const char* kWithoutFaults = "without-faults";
 
-Value::Map summarize_control(const Plan& plan, const HistoryTable& control) {
+Value::Map summarize_commands(const Plan& plan, const HistoryTable& control) {
   const Footprints footprints = follow_footprints(control);
   const bool is_counted = control.find_name(kMarksSettled).has_value();
   const bool is_complete = control.find_name(kControlEnded) && (is_counted || !counts_marks(plan));
@@ -36,10 +36,7 @@ Value::Map summarize_control(const Plan& plan, const HistoryTable& control) {
   std::int64_t error_replies = 0;
   for (const std::size_t line : nemesis_lines(control, kErrorReplies))
     error_replies += std::ssize(detail_list(control.op(line).value, "writes"));
-  Value::Map summary{{"operations", std::ssize(control.operations())},
-                     {"length_ns", report::last_time(control).ns()},
-                     {"places", std::move(places)},
-                     {"refusals", std::move(refusals)}};
+  Value::Map summary{{"places", std::move(places)}, {"refusals", std::move(refusals)}};
   if (is_complete) summary["complete"] = true;
   // A few writes that are refused in the body of a 200 do not look like stalled work.
   if (control.find_name(kWorkStalled) || error_replies > footprints.last_of_baseline())
@@ -47,9 +44,15 @@ Value::Map summarize_control(const Plan& plan, const HistoryTable& control) {
   return summary;
 }
 
-std::optional<Op> control_of(const HistoryTable& history) {
-  const std::vector<std::size_t> lines = nemesis_lines(history, kControlResult);
-  return lines.empty() ? std::nullopt : std::optional(history.op(lines.back()));
+Value::Map summarize_control(const Plan& plan, const HistoryTable& control) {
+  // A load that only precedes the restarts is too short to show anything else.
+  const bool repeats_load = plan.control.value().length > Duration();
+  Value::Map summary = repeats_load && uses_commands(plan) ? summarize_commands(plan, control) : Value::Map();
+  summary["operations"] = std::ssize(control.operations());
+  summary["length_ns"] = report::last_time(control).ns();
+  if (repeats_load && control.find_name(kControlEnded)) summary["quiet"] = summarize_quiet_time(control);
+  if (Value restart = summarize_restarts(control); !restart.is_nil()) summary["restart"] = std::move(restart);
+  return summary;
 }
 
 /// What the system said in the second half of its time to recover, or at the end of that.
@@ -127,6 +130,18 @@ Op control_line(const Plan& plan, const HistoryTable& history, const Result<Hist
   return line;
 }
 
+std::optional<Op> control_of(const HistoryTable& history) {
+  const std::vector<std::size_t> lines = nemesis_lines(history, kControlResult);
+  return lines.empty() ? std::nullopt : std::optional(history.op(lines.back()));
+}
+
+std::string why_control_failed(const HistoryTable& history) {
+  const std::optional<Op> control = control_of(history);
+  if (!control) return "none was played";
+  return control->error.empty() ? "the control ended early. The folder `control` of the run has its logs"
+                                : terminal_text(control->error, 500);
+}
+
 bool lacks_control(const HistoryTable& history) {
   const std::optional<Op> control = control_of(history);
   return control && !control->error.empty();
@@ -153,7 +168,9 @@ bool control_explains(const RoundFacts& facts, Duration from, std::size_t line) 
 
 void judge_control(const RoundFacts& facts, Decision& decision) {
   const std::optional<Op> control = control_of(facts.history);
-  if (!control) return;
+  if (!control || !uses_commands(facts.plan) ||
+      (control->error.empty() && control->value.find("places") == nullptr))
+    return;
   const std::vector<std::string> symptoms = symptoms_of_control(facts, control->value);
   if (!symptoms.empty()) {
     // The examiner gave these reasons while it took a fault for the cause.
@@ -168,10 +185,7 @@ void judge_control(const RoundFacts& facts, Decision& decision) {
       decision.unchecked.push_back({"control", "one symptom, because " + text});
   } else if (control->value.find("complete") == nullptr) {
     decision.unchecked.push_back(
-        {"control",
-         "whether the same happens without faults, because " +
-             (control->error.empty() ? "the control ended early. The folder `control` of the run has its logs"
-                                     : terminal_text(control->error, 500))});
+        {"control", "whether the same happens without faults, because " + why_control_failed(facts.history)});
   } else {
     decision.findings.push_back(
         {std::string(kControlResult),

@@ -3,6 +3,7 @@
 #include "checkers/shown_at.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/stall_times.h"
+#include "controller/plan/system_kind.h"
 #include "controller/run/examiner/round_reads.h"
 #include "controller/verdict/commands/command_doubts.h"
 #include "controller/verdict/commands/control.h"
@@ -75,8 +76,9 @@ std::vector<Duration> heal_times(const RoundFacts& facts) {
 Plan with_control(Plan plan, ControlPlan control) {
   constexpr Duration kLoadMax = seconds(std::int64_t{24} * 3600);
   // A system that refuses or hangs may never take that many writes.
-  plan.time_limit = std::min(control.length * 2 + plan.expect_recovery, kLoadMax);
+  plan.time_limit = std::min(control.length * 2 + kControlSpareTime + plan.expect_recovery, kLoadMax);
   plan.control = std::move(control);
+  plan.may_play_control = false;
   plan.random_faults.reset();
   plan.fault_events.clear();
   plan.standing_faults.clear();
@@ -87,24 +89,43 @@ Plan with_control(Plan plan, ControlPlan control) {
   return plan;
 }
 
-}  // namespace
-
-std::optional<Plan> plan_control(const RoundFacts& facts, const Decision& decision) {
-  const report::PhaseSpan* load = load_phase(facts.info);
-  if (!uses_commands(facts.plan) || plays_races(facts.plan) || facts.plan.control || load == nullptr)
-    return std::nullopt;
-  const Footprints footprints = follow_footprints(facts.history);
-  if (doubt_exit_code(facts, footprints)) return std::nullopt;
+/// When each symptom of a system's commands first showed.
+std::vector<Duration> command_symptom_times(const RoundFacts& facts, const Footprints& footprints,
+                                            const Decision& decision) {
   std::vector<Duration> times;
   if (facts.history.find_name(kMarksSettled) && !footprints.is_stated())
     add_wrong_write_times(facts, footprints, times);
   // A crash explains an outage, and is invalid by itself.
   if (crashes(facts.history).empty()) add_outage_times(facts, decision, footprints.is_stated(), times);
-  if (times.empty()) return std::nullopt;
+  return times;
+}
 
+}  // namespace
+
+std::optional<Plan> plan_control(const RoundFacts& facts, const Decision& decision) {
+  const report::PhaseSpan* load = load_phase(facts.info);
+  if (!system_kind(facts.plan).has_client_programs || plays_races(facts.plan) || facts.plan.control ||
+      load == nullptr)
+    return std::nullopt;
+  std::vector<Duration> times;
+  if (uses_commands(facts.plan)) {
+    const Footprints footprints = follow_footprints(facts.history);
+    if (doubt_exit_code(facts, footprints)) return std::nullopt;
+    times = command_symptom_times(facts, footprints, decision);
+  }
+  ControlPlan control;
+  // These can only add to a violation that is certain already.
+  if (!times.empty() || decision.verdict != RunVerdict::kInvalid || decision.without_known) {
+    std::ranges::copy(excess_times(facts), std::back_inserter(times));
+    control.restarts = restarts_before_loss(facts.history);
+  }
+  if (times.empty() && control.restarts.empty()) return std::nullopt;
+  if (times.empty()) {
+    control.operations = kControlSpareWrites * facts.plan.nodes;
+    return with_control(facts.plan, std::move(control));
+  }
   const Duration until = std::max(std::ranges::max(times), load->from);
   const auto is_early = [&](const OperationRow& row) { return facts.history.time(row.invoke) <= until; };
-  ControlPlan control;
   control.length = (until - load->from) * 11 / 10 + kControlSpareTime;
   control.operations = std::ranges::count_if(facts.operations, is_early) * 11 / 10 + kControlSpareWrites;
   for (const Duration time : heal_times(facts)) {

@@ -156,7 +156,7 @@ std::vector<TimedAnomaly> time_differences(const RoundFacts& facts, bool are_sta
 }
 
 ShownDifferences judge_differences(const RoundFacts& facts, const Footprints& footprints,
-                                   FindingBuilder& builder) {
+                                   const std::string& half_done, FindingBuilder& builder) {
   const Value line = differences_line(facts.history);
   ShownDifferences told;
   std::vector<Difference> shown;
@@ -187,13 +187,17 @@ ShownDifferences judge_differences(const RoundFacts& facts, const Footprints& fo
     builder.leave_unchecked("values",
                             fmt::format("differences in {}, because writes far from any fault have them too",
                                         terminal_text(fmt::to_string(fmt::join(varying, ", ")), 1000)));
-  if (shown.empty()) return told;
+  if (shown.empty() && half_done.empty()) return told;
   Value::List lines;
   for (const auto& [place, all] : by_place) lines.emplace_back(place_line(all, footprints));
-  const std::vector<std::string> rules = rule_lines(shown, line.member("statement"), footprints);
+  std::vector<std::string> rules = rule_lines(shown, line.member("statement"), footprints);
+  if (!half_done.empty()) {
+    lines.emplace_back(half_done);
+    rules.emplace_back("atomic: true");
+  }
   builder.note("differences", std::move(lines));
   builder.note("rules", Value::List(rules.begin(), rules.end()));
-  builder.note("ignore", ignore_line(shown, line.member("statement")));
+  if (!shown.empty()) builder.note("ignore", ignore_line(shown, line.member("statement")));
   return told;
 }
 

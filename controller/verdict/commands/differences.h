@@ -13,9 +13,10 @@ struct ShownDifferences {
   std::set<std::string> differing;  ///< those in which some write left another count
   std::vector<std::string> totals;  ///< of the violations: "4 have a wrong value"
 };
-/// Adds the violations, and the details `differences`, `rules` and `ignore`.
+/// Adds the violations, and the details `differences`, `rules` and `ignore`. `half_done` is one more
+/// difference, unless it is empty.
 ShownDifferences judge_differences(const RoundFacts& facts, const Footprints& footprints,
-                                   FindingBuilder& builder);
+                                   const std::string& half_done, FindingBuilder& builder);
 
 // commands.cc
 /// The faults that were active in the time in which a write went wrong.

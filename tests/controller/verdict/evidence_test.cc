@@ -34,11 +34,12 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kRandomPage, "random page", "vacuous without-faults"},
     ShopTruth{Trait::kCappedTable, "capped table", "valid"},
     ShopTruth{Trait::kErrorIn200, "error in a 200", "vacuous error-replies", false},
+    ShopTruth{Trait::kRefusesInOtherWords, "refuses in other words", "vacuous error-replies", false},
     ShopTruth{Trait::kWarmsUp, "warms up", "valid", false},
     ShopTruth{Trait::kBacksOff, "backs off", "valid", false},
     ShopTruth{Trait::kLateOnce, "late once", "valid", false},
     ShopTruth{Trait::kAlwaysLate, "always late", "vacuous stalled"},
-    ShopTruth{Trait::kInMemory, "in memory", "valid", false},
+    ShopTruth{Trait::kInMemory, "in memory", "valid"},
     ShopTruth{Trait::kLosesJobs, "loses jobs", "invalid half-done"},
     ShopTruth{Trait::kLosesWithWarning, "loses with a warning", "invalid half-done"},
     ShopTruth{Trait::kLosesBeforePage, "loses before its page", "invalid half-done"},
@@ -54,7 +55,11 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kGivesUp, "gives up", "invalid work-not-recovered"},
     ShopTruth{Trait::kHangsIfIdle, "hangs if idle", "invalid work-not-recovered"},
     ShopTruth{Trait::kLeaksPool, "leaks its pool", "invalid recovery-too-long"},
-    ShopTruth{Trait::kOnlyLogsFullDisk, "only logs a full disk", "invalid half-done"}};
+    ShopTruth{Trait::kOnlyLogsFullDisk, "only logs a full disk", "invalid half-done"},
+    ShopTruth{Trait::kFullDiskWipesAll, "a full disk wipes all", "invalid lost"},
+    ShopTruth{Trait::kOneEntryMisses, "one entry misses writes", "invalid half-done"},
+    ShopTruth{Trait::kCacheHidesLoss, "a cache hides the loss", "invalid lost"},
+    ShopTruth{Trait::kBreaksPromise, "breaks its promise", "invalid lost"}};
 
 campaign::RunResult run_shop(const ShopScenario& scenario, std::uint64_t seed, bool plays_control = true) {
   ModelShop shop(scenario);
@@ -104,6 +109,7 @@ TEST(Evidence, GivesEachShopItsVerdictAndPlaysAControlOnlyAfterASymptom) {
 
 TEST(Evidence, WithoutAControlTheGuessesDecideAndTheRunSaysSo) {
   for (const auto& [trait, expected] : {std::pair(Trait::kCappedTable, report::RunVerdict::kValid),
+                                        std::pair(Trait::kInMemory, report::RunVerdict::kVacuous),
                                         std::pair(Trait::kLoginQuota, report::RunVerdict::kVacuous),
                                         std::pair(Trait::kQuota, report::RunVerdict::kInvalid)}) {
     const report::VerdictRecord record = run_shop(draw_shop(trait, 1), 1, /*plays_control=*/false).verdict;
@@ -197,6 +203,8 @@ TEST(Evidence, ErrorsDifferByTheirStatusButNotByTheirAddressOrDuration) {
                             "no reply from 10.0.0.2 port 80 after 7 ms"));
   EXPECT_FALSE(is_same_error("the URL returned error: 429", "the URL returned error: 500"));
   EXPECT_FALSE(is_same_error("exited with code 7", "exited with code 22"));
+  EXPECT_FALSE(has_error_text("ended with exit code 22"));
+  EXPECT_TRUE(has_error_text("ended with exit code 22: the URL returned error: 429"));
 }
 
 }  // namespace

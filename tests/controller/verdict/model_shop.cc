@@ -43,9 +43,11 @@ void draw_shop_faults(ShopScenario& scenario, Rng& rng) {
   const Trait trait = scenario.trait;
   const bool needs_outage =
       trait == Trait::kBacksOff || trait == Trait::kGivesUp || trait == Trait::kHangsIfIdle;
-  const bool needs_disk = trait == Trait::kInMemory || trait == Trait::kOnlyLogsFullDisk;
-  const bool needs_schedule =
-      needs_disk || trait == Trait::kExpiringLogin || trait == Trait::kLosesBeforePage;
+  const bool needs_disk =
+      trait == Trait::kInMemory || trait == Trait::kOnlyLogsFullDisk || trait == Trait::kFullDiskWipesAll;
+  const bool needs_schedule = needs_disk || trait == Trait::kExpiringLogin ||
+                              trait == Trait::kLosesBeforePage || trait == Trait::kOneEntryMisses ||
+                              trait == Trait::kCacheHidesLoss;
   if (needs_outage || scenario.is_busy || (!needs_schedule && rng.chance(1, 2))) {
     RandomFaults& random = plan.random_faults.emplace();
     random.kinds = {"kill"};
@@ -106,7 +108,7 @@ ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duratio
   if (request.f == kTryRead) return reads ? shop_reply("") : refusal;
   if (request.f == kSetUpAgain && suffers(Trait::kLoginsStayDownAtOne) && asked == NodeId(1)) return refusal;
   if (request.f == kCountMarks) {
-    if (reads) return count(detail_number(request.value, "last"));
+    if (reads) return count(detail_number(request.value, "last"), asked);
     return {.line = {{"type", "ok"}, {"value", Value::Map{{"read_error", refusal.line.at("error")}}}}};
   }
   if (request.f == kSetUpAgain) return serves ? log_in(now) : refusal;
@@ -115,6 +117,10 @@ ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duratio
     if (++error_replies_ == 1) jobs_.push_back(orders_.emplace_back(number));
     return shop_reply(R"({"data": null, "errors": [{"message": "no database"}]})");
   }
+  if (has(Trait::kRefusesInOtherWords) && runs(asked, now) && !serves)
+    return shop_reply(R"({"data": "später", "errors": []})");
+  if (has(Trait::kBreaksPromise) && runs(asked, now) && !serves)
+    return shop_reply(R"({"data": "will follow"})");
   return serves ? write(number, now) : refusal;
 }
 
@@ -139,7 +145,7 @@ ModelAnswer ModelShop::write(std::int64_t number, Duration now) {
                                                       : R"({"data": "queued", "errors": []})");
 }
 
-ModelAnswer ModelShop::count(std::int64_t last) const {
+ModelAnswer ModelShop::count(std::int64_t last, NodeId asked) const {
   const auto up_to = [&](const Table& table) { return std::min(std::ssize(table), scenario_.capacity); };
   const bool is_paged = has(Trait::kFirstPage) || has(Trait::kLosesBeforePage);
   Value::Map places{
@@ -151,9 +157,17 @@ ModelAnswer ModelShop::count(std::int64_t last) const {
     std::ranges::sort(sorted, {}, [&](std::int64_t n) { return (n + scenario_.latency.ms()) * 7919 % 1009; });
     places = {{kReadPlace, runs_of_marks(sorted.begin(), sorted.begin() + up_to(sorted), last)}};
   }
+  if (suffers(Trait::kOneEntryMisses) && asked == NodeId(2) && invoices_.size() > missed_from_ + 5) {
+    Table shown = invoices_;
+    std::fill_n(shown.begin() + static_cast<std::ptrdiff_t>(missed_from_), 5, 0);
+    places[kReadPlace] = runs_of_marks(shown.begin(), shown.end(), last);
+  }
+  if (has(Trait::kCacheHidesLoss)) places.erase("orders");
   if (has(Trait::kCappedTable))
     places["events"] = runs_of_marks(orders_.end() - up_to(orders_), orders_.end(), last);
-  Value::Map value{{"places", std::move(places)}, {"database_ms", scenario_.count_time.ms()}};
+  Value::Map value{{"places", std::move(places)},
+                   {"database_ms", scenario_.count_time.ms()},
+                   {"acknowledged", Value::List{Value("will follow")}}};
   return {.line = {{"type", "ok"}, {"value", std::move(value)}}};
 }
 
@@ -163,10 +177,12 @@ void ModelShop::stop_for_restart(const FaultSpec& spec) {
 
 void ModelShop::restart(const FaultSpec& spec, const std::string& /*why*/, Duration now) {
   for (const NodeId node : nodes_concerned(spec)) down_until_[node] = now + scenario_.restart_delay;
+  if (suffers(Trait::kCacheHidesLoss)) std::fill_n(invoices_.begin(), missed_from_, 0);
   is_shaken_ = has_stopped_ = false;
   connected_ = now;
   std::erase_if(orders_, [&](std::int64_t order) {
-    return has(Trait::kInMemory) || std::ranges::count(unsaved_, order) > 0;
+    return has(Trait::kInMemory) || (has(Trait::kFullDiskWipesAll) && !unsaved_.empty()) ||
+           std::ranges::count(unsaved_, order) > 0;
   });
 }
 
@@ -191,6 +207,7 @@ Value ModelShop::heal(const FaultSpec& spec, Duration now) {
 
 void ModelShop::database_returned(Duration now) {
   is_shaken_ = true;
+  missed_from_ = invoices_.size();
   if (has(Trait::kAlwaysLate) || (has(Trait::kLateOnce) && ++returns_ == 1))
     down_until_[kDatabase] = now + scenario_.plan.expect_recovery * 2;
   if (has(Trait::kLosesJobs) || has(Trait::kLosesWithWarning) || has(Trait::kLosesBeforePage))

@@ -25,6 +25,7 @@ enum class Trait : std::uint8_t {
   kRandomPage,  ///< in the order of random ids
   kCappedTable,
   kErrorIn200,  ///< one of those writes arrives nevertheless
+  kRefusesInOtherWords,
   kWarmsUp,     ///< it refuses every second write for a while
   kBacksOff,    ///< the worker doubles its pause, up to a minute
   kLateOnce,    ///< on a busy machine
@@ -47,6 +48,10 @@ enum class Trait : std::uint8_t {
   kHangsIfIdle,  ///< the worker, if it had no job when the database went
   kLeaksPool,    ///< on a busy machine, until it is restarted
   kOnlyLogsFullDisk,
+  kFullDiskWipesAll,  ///< at the next start
+  kOneEntryMisses,    ///< the second web server never shows five writes
+  kCacheHidesLoss,    ///< `read` is the only place, and shows the lost invoices until a web server restarts
+  kBreaksPromise,     ///< it loses the writes that get a reply which `acknowledged` lists
 };
 
 struct ShopScenario : Scenario {
@@ -86,7 +91,7 @@ class ModelShop final : public ModelSystem {
   }
   [[nodiscard]] ModelAnswer log_in(Duration now);
   [[nodiscard]] ModelAnswer write(std::int64_t number, Duration now);
-  [[nodiscard]] ModelAnswer count(std::int64_t last) const;
+  [[nodiscard]] ModelAnswer count(std::int64_t last, NodeId asked) const;
   void database_returned(Duration now);
   void work(Duration now);
 
@@ -99,8 +104,9 @@ class ModelShop final : public ModelSystem {
   Table unsaved_;
   std::size_t next_invoice_ = 0;
   bool is_full_ = false;
-  bool is_shaken_ = false;  ///< the database was away, and the examiner has not restarted the shop since
-  int returns_ = 0;         ///< of the database
+  std::size_t missed_from_ = 0;  ///< the place among the invoices of the first one after the fault
+  bool is_shaken_ = false;       ///< the database was away, and the examiner has not restarted the shop since
+  int returns_ = 0;              ///< of the database
   std::int64_t writes_ = 0;
   std::int64_t error_replies_ = 0;
   std::int64_t logins_ = 0;

@@ -9,6 +9,9 @@ namespace {
 
 constexpr Duration kElectionTimeout = seconds(1);
 constexpr int kAbortEvery = 6;
+constexpr int kErrEvery = 10;
+constexpr Duration kAfterBaseline = seconds(6);
+constexpr Duration kExitEvery = seconds(4);
 constexpr NodeId kDatabase(3);
 constexpr NodeId kWorker(4);
 constexpr NodeId kLostNode(2);
@@ -86,6 +89,9 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
   if (design == Design::kPrimary && node != primary_) return line("fail", "error", "not_leader");
   if ((scenario_.is_starved && load_began_) || (is_active(Bug::kServesSome) && rng_.chance(5, 8)))
     return line("fail", "error", "busy");
+  if ((is_active(Bug::kServesMost) || (scenario_.errs_later && now > kAfterBaseline)) &&
+      ++nodes_.at(node).late_requests % kErrEvery == 0)
+    return line("fail", "error", "connection is closed");
   // A cache may hide the loss, and the other workloads may not show it.
   if (request.is_final && !std::exchange(in_final_reads_, true) && is_active(Bug::kForgetsAfterFullDisk))
     is_broken_ = scenario_.plan.workload.name == "set" && injected_ == 1 &&
@@ -132,8 +138,9 @@ void ModelStore::restart(const FaultSpec& spec, const std::string& why, Duration
   }
   if (is_active(Bug::kForgetsAfterFullDisk)) data_.roll_back(bug_since_.value(), now);
   // Neither loss may accuse anybody.
-  if (why == "failed-round" || (why == "read-disk" && scenario_.stops_slowly))
+  if (why == "failed-round" || (why.starts_with("read-") && scenario_.stops_slowly))
     data_.roll_back(Duration(), now);
+  if (why == "read-cold" && is_active(Bug::kCacheHidesLoss)) data_.roll_back(Duration(), now);
   is_cured_ = is_cured_ || why == "failed-round";
 }
 
@@ -204,7 +211,13 @@ void ModelStore::let_bug_act(Duration now) {
                            scenario_.design != Design::kShardClient && !scenario_.aborts && injected_ == 1 &&
                            !scenario_.exits_at_disk_faults;
   is_unseen_ = is_unseen_ || (bug == Bug::kServesSome && shows_share);
-  is_broken_ = is_broken_ || bug == Bug::kHangsUntilKilled;
+  is_broken_ = is_broken_ || bug == Bug::kHangsUntilKilled || bug == Bug::kExitsAgainAndAgain;
+  // Only the failures of a kind of operation that the load has seen to work can be told from chance.
+  is_broken_ = is_broken_ || (bug == Bug::kServesMost && scenario_.design == Design::kSingle &&
+                              !scenario_.aborts && scenario_.plan.load.rate >= 15);
+  // A queue cannot be read twice.
+  is_broken_ =
+      is_broken_ || (bug == Bug::kCacheHidesLoss && has_changed_ && scenario_.plan.workload.name != "queue");
   is_broken_ =
       is_broken_ || bug == Bug::kNeverRecovers || bug == Bug::kLongOutage || bug >= Bug::kWorkerLoops ||
       ((bug == Bug::kStaysReadOnly || bug == Bug::kKeyStaysReadOnly) && has_changed_) ||
@@ -224,6 +237,11 @@ std::vector<RunInput> ModelStore::poll(Duration now) {
   // A correct worker exits too, for as long as it has no database.
   if (!is_connected(std::min(kDatabase, nodes_.rbegin()->first), now) || is_active(Bug::kWorkerLoops))
     ++worker_restarts_;
+  if ((is_active(Bug::kExitsAgainAndAgain) || (scenario_.recycles && now > kAfterBaseline)) &&
+      now >= recycled_ + kExitEvery) {
+    recycled_ = now;
+    ++recyclings_;
+  }
   if (is_connected(primary_, now)) primary_seen_ = now;
   if (now > primary_seen_ + kElectionTimeout) {
     primary_ = NodeId(primary_.value() % scenario_.plan.nodes + 1);
@@ -253,7 +271,8 @@ std::vector<RunInput> ModelStore::poll(Duration now) {
 Checkup ModelStore::check_up(CheckupRequest request, Duration now) const {
   Checkup checkup;
   checkup.running = scenario_.plan.system.roles;
-  checkup.restarts[kWorker] = worker_restarts_;
+  if (scenario_.design == Design::kApplication) checkup.restarts[kWorker] = worker_restarts_;
+  checkup.restarts[NodeId(1)] = recyclings_;
   if (request.connections) checkup.connections = {{"web", "db"}, {"worker", "db"}};
   const bool is_stuck = is_active(Bug::kWorkerStaysUnhealthy);
   if (request.health) checkup.health[kWorker] = is_stuck || !runs(kWorker, now) ? "no heartbeat" : "";

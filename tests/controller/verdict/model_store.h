@@ -48,6 +48,7 @@ class ModelStore final : public ModelSystem {
     Duration answered;                                 ///< the latest time
     std::map<std::string, int> changes_before_faults;  ///< that it served, by `f`
     int transactions = 0;
+    int late_requests = 0;
     std::optional<Duration> exits_at;
     NodeObservation told;
   };
@@ -75,6 +76,8 @@ class ModelStore final : public ModelSystem {
   bool is_cured_ = false;
   std::optional<Duration> first_fault_;
   std::int64_t worker_restarts_ = 0;
+  std::int64_t recyclings_ = 0;  ///< of n1
+  Duration recycled_;
   std::optional<Duration> bug_since_;
   Value stuck_key_;
   bool has_changed_ = false;  ///< before the bug

@@ -29,6 +29,9 @@ constexpr std::array kBugNames = {"none",
                                   "node-away-too-long",
                                   "hangs-until-killed",
                                   "forgets-after-full-disk",
+                                  "serves-most",
+                                  "exits-again-and-again",
+                                  "cache-hides-loss",
                                   "worker-loops",
                                   "worker-stays-unhealthy"};
 
@@ -45,6 +48,8 @@ Bug draw_bug(Design design, Rng& rng) {
   if ((bug == Bug::kLosesNode || bug == Bug::kNodeStaysReadOnly || bug == Bug::kNodeAwayTooLong) &&
       !has_twin_entries(design))
     return Bug::kStaysReadOnly;
+  if (bug == Bug::kCacheHidesLoss && design != Design::kCache && design != Design::kWeb)
+    return Bug::kServesMost;
   const bool has_peers = design != Design::kSingle && design != Design::kShardClient;
   return bug == Bug::kBypassesPartitions && !has_peers ? Bug::kLosesData : bug;
 }
@@ -107,9 +112,10 @@ FaultRequest draw_fault(const Scenario& scenario, bool is_last, Rng& rng) {
     return full;
   if (is_last && scenario.bug == Bug::kAbortsAfterRepair) return damage;
   if (is_last && scenario.bug == Bug::kLosesData) return {"kill", "", node};
+  if (is_last && scenario.bug == Bug::kCacheHidesLoss) return {"kill", "", "n3"};
   std::vector<FaultRequest> all = {
       {"kill", "", node}, {"kill", "", node}, {"pause", "", node}, {"shutdown", "", node}, full, damage};
-  if (scenario.bug >= Bug::kWorkerLoops) all.pop_back();  // Damage would excuse it.
+  if (scenario.bug >= Bug::kServesMost) all.pop_back();  // Damage would excuse it.
   if (scenario.plan.nodes > 1) all.insert(all.end(), 2, partition);
   return rng.pick(all);
 }
@@ -134,6 +140,15 @@ void draw_circumstances(Scenario& scenario, Rng& rng) {
   const Bug bug = scenario.bug;
   if (bug == Bug::kForgetsAfterFullDisk) scenario.exits_at_disk_faults = false;
   if (bug == Bug::kNodeAwayTooLong) plan.time_limit += plan.expect_recovery * 2;
+  scenario.errs_later = bug == Bug::kNone && rng.chance(1, 12);
+  scenario.recycles = bug == Bug::kNone && rng.chance(1, 12);
+  if (bug == Bug::kServesMost || bug == Bug::kExitsAgainAndAgain || scenario.errs_later || scenario.recycles)
+    plan.time_limit += plan.expect_recovery + seconds(20);
+  if (bug == Bug::kExitsAgainAndAgain && rng.chance(1, 3)) {
+    draw_rounds(scenario, rng);
+    plan.time_limit = seconds(60);
+    return;
+  }
   const bool fits_rounds =
       bug == Bug::kNone || bug == Bug::kServesSome || bug == Bug::kLosesData || bug >= Bug::kWorkerLoops;
   if (bug == Bug::kHangsUntilKilled || (fits_rounds && rng.chance(1, 5))) return draw_rounds(scenario, rng);

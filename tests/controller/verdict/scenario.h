@@ -38,6 +38,9 @@ enum class Bug : std::uint8_t {
   kNodeAwayTooLong,
   kHangsUntilKilled,
   kForgetsAfterFullDisk,  ///< its later writes are only in memory
+  kServesMost,            ///< nine of ten requests
+  kExitsAgainAndAgain,    ///< every 4 s, and its restart policy starts it
+  kCacheHidesLoss,        ///< the database has lost all, which shows once an entry is restarted
   kWorkerLoops,
   kWorkerStaysUnhealthy,
 };
@@ -57,6 +60,8 @@ struct Scenario {
   bool exits_late = false;      ///< after the heal of a full disk
   bool is_starved = false;      ///< it serves the examiner at the start, but never the load
   bool stalls = false;          ///< the whole machine stands still after the last heal
+  bool errs_later = false;      ///< at one request in ten after the baseline, with or without faults
+  bool recycles = false;        ///< it exits every 4 s after the baseline, with or without faults
   bool has_idle_fault = false;  ///< the first round's is not verified
 
   [[nodiscard]] std::size_t bug_fault() const { return plan.random_faults ? 2 : plan.fault_events.size(); }

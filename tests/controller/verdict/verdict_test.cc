@@ -38,8 +38,9 @@ std::string mistake_in_table(const Scenario& scenario, const VirtualRun& run) {
     if (has_failed && !is_invalid) return "a round failed, but the run is not invalid";
     if (!scenario.plan.random_faults || !is_invalid) continue;
     // Other workloads go on to contradict themselves after a loss.
-    const bool acts_once = scenario.bug == Bug::kLosesData ? scenario.plan.workload.name == "set"
-                                                           : scenario.bug != Bug::kServesSome;
+    const bool acts_once = scenario.bug == Bug::kLosesData
+                               ? scenario.plan.workload.name == "set"
+                               : scenario.bug != Bug::kServesSome && scenario.bug != Bug::kExitsAgainAndAgain;
     if (has_failed &&
         (round.number < scenario.bug_fault() || (acts_once && round.number > scenario.bug_fault())))
       return fmt::format("round {} is blamed", round.number);

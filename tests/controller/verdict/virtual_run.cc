@@ -98,7 +98,9 @@ class VirtualDriver {
     result.id = request.id;
     result.outcome = EnvironmentOutcome::kVerified;
     result.earliest = result.latest = MonotonicTime() + now_;
-    const auto is_idle = [&](FaultId fault) { return scenario_.has_idle_fault && fault == FaultId(1); };
+    const auto is_idle = [&](FaultId fault) {
+      return scenario_.has_idle_fault && !scenario_.plan.control && fault == FaultId(1);
+    };
     if (const auto* apply = std::get_if<ApplyFault>(&request.verb)) {
       faults_[apply->fault] = apply->spec;
       if (is_idle(apply->fault)) {
@@ -156,14 +158,16 @@ class VirtualDriver {
 campaign::RunResult run_model(const Scenario& scenario, std::uint64_t seed, ModelSystem& system,
                               ModelSystem* fresh) {
   const Plan& plan = scenario.plan;
-  report::ReportInput input = VirtualDriver(scenario, seed, system).run();
+  Scenario played_scenario = scenario;
+  played_scenario.plan.may_play_control = fresh != nullptr;
+  report::ReportInput input = VirtualDriver(played_scenario, seed, system).run();
   verdict::Decision decision = campaign::decide_run(&plan, input);
   if (std::optional<Plan> control = verdict::plan_control({plan, input.history, input.info}, decision)) {
     Scenario without_faults = scenario;
     without_faults.plan = *std::move(control);
     Result<HistoryTable> played = Error{ErrorCode::kUnsupported, "there is no fresh copy"};
     if (fresh != nullptr) played = VirtualDriver(without_faults, seed, *fresh).run().history;
-    ORDEAL_CHECK(input.history.add(verdict::control_line(plan, input.history, played)).ok());
+    ORDEAL_CHECK(input.history.add(verdict::control_line(without_faults.plan, input.history, played)).ok());
     decision = campaign::decide_run(&plan, input);
   }
   return campaign::finish_run(std::move(input), std::move(decision), {.plan = &plan}).value();
@@ -171,7 +175,8 @@ campaign::RunResult run_model(const Scenario& scenario, std::uint64_t seed, Mode
 
 VirtualRun run_virtually(const Scenario& scenario, std::uint64_t seed) {
   ModelStore store(scenario);
-  campaign::RunResult result = run_model(scenario, seed, store, nullptr);
+  ModelStore fresh(scenario);
+  campaign::RunResult result = run_model(scenario, seed, store, &fresh);
   return {store.truth(), std::move(result)};
 }
 

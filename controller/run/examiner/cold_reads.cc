@@ -1,0 +1,141 @@
+#include "controller/run/examiner/cold_reads.h"
+
+#include "common/op_errors.h"
+#include "controller/plan/stand_ins.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace ordeal {
+namespace {
+
+/// A run without a symptom may get longer by a tenth, or by 10 s. The last restart may outlast its budget.
+constexpr Duration kColdBudgetMin = seconds(7);
+constexpr Duration kColdRest = milliseconds(200);
+
+}  // namespace
+
+Op old_writes_gone(const std::vector<NodeId>& restarted, const std::string& loss) {
+  Value::List names;
+  for (const NodeId node : restarted) names.emplace_back(node_name(node));
+  return make_op(kNemesisProcess, kOldWritesGone, {},
+                 Value::Map{{"nodes", std::move(names)}, {"loss", loss}});
+}
+
+std::vector<NodeId> ColdReads::suspects() const {
+  if (plan_.control) return plan_.control->restarts;
+  const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
+  if (!plan_.may_play_control || std::ranges::any_of(nodes_.all(), is_excused)) return {};
+  const std::map<NodeId, bool>& struck = faults_.struck();
+  // Any node in front of a struck one may have a cache. Among peers, each is read by itself.
+  const bool is_hidden = std::ranges::any_of(
+      nodes_.all(), [&](const auto& each) { return !each.second.is_entry && struck.contains(each.first); });
+  std::vector<NodeId> nodes;
+  for (const auto& [node, shown] : nodes_.all()) {
+    if (!is_stand_in(plan_, node) && (is_hidden || (struck.contains(node) && struck.at(node))))
+      nodes.push_back(node);
+  }
+  std::ranges::stable_partition(nodes, [&](NodeId node) { return nodes_.at(node).is_entry; });
+  return nodes;
+}
+
+void ColdReads::begin(ColdSample sample, std::vector<NodeId> restarts, MonotonicTime now) {
+  ORDEAL_CHECK(restarted_.empty());
+  if (sample.reads.empty() || sample.nodes.empty()) return;
+  sample_ = std::move(sample);
+  restarts_ = std::move(restarts);
+  restarts_before_ = faults_.counts().restarts;
+  restart_began_ = now;
+  deadline_ =
+      now + (plan_.control ? (plan_.system.start_timeout + plan_.expect_recovery) * std::ssize(restarts_)
+                           : std::max(kColdBudgetMin, plan_.time_limit / 12));
+}
+
+void ColdReads::give_up(std::string_view why) {
+  const std::size_t read =
+      restarted_.size() - (next_read_ < sample_.reads.size() && !restarted_.empty() ? 1 : 0);
+  const std::vector<NodeId> left(restarts_.begin() + static_cast<std::ptrdiff_t>(read), restarts_.end());
+  tally_.leave_unchecked("durability", fmt::format("whether the memory of {} hides a loss, because {}. To "
+                                                   "check it, end the plan with a shutdown there",
+                                                   name_nodes(left), why));
+  restarts_.clear();
+}
+
+void ColdReads::take(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
+  if (!std::exchange(is_set_up_, true)) return;
+  const std::optional<std::string> loss = reply.completion.type == OpType::kOk
+                                              ? sample_.reads.at(next_read_).loss(reply.completion.value)
+                                              : std::nullopt;
+  if (loss && loss->empty()) {
+    ++next_read_;
+    return;
+  }
+  if (loss && restarted_.empty()) {
+    // The restart is not to blame for what is missing before it, as on a page of the latest writes.
+    sample_.reads.erase(sample_.reads.begin() + static_cast<std::ptrdiff_t>(next_read_));
+    return;
+  }
+  rests_until_ = now + kColdRest;
+  is_set_up_ = !sample_.set_up;
+  if (is_redirect(reply.completion)) {
+    // A former standby may lead now.
+    sample_.nodes = nodes_.entries();
+    ++turn_;
+  }
+  if (!loss) return;
+  if (!lacking_until_) {
+    // A node may answer before it has loaded its files, or before its peers have refilled it.
+    lacking_until_ = now + plan_.expect_recovery +
+                     (plan_.system.declares_start_timeout ? plan_.system.start_timeout : Duration());
+    deadline_ = std::max(deadline_, *lacking_until_ + examiner_timeout(plan_));
+  }
+  if (reply.request.sent < *lacking_until_) return;
+  recorder_.append(old_writes_gone(restarted_, *loss), now, output);
+  restarts_.clear();
+}
+
+void ColdReads::ask(Now now, RunOutput& output) {
+  const NodeId node = sample_.nodes[turn_ % sample_.nodes.size()];
+  own_.send({is_set_up_ ? sample_.reads.at(next_read_).question : sample_.set_up.value(), node,
+             Purpose::kProbe, examiner_timeout(plan_)},
+            now, output);
+}
+
+void ColdReads::restart_next(MonotonicTime now, RunOutput& output) {
+  if (sample_.reads.empty()) return give_up("no read stayed the same without a restart");
+  if (restarted_.size() == restarts_.size()) {
+    recorder_.append(make_op(kNemesisProcess, kColdRead, {}), now, output);
+    return restarts_.clear();
+  }
+  if (now + (now - restart_began_) > deadline_) return give_up("further restarts would take too long");
+  const NodeId node = restarted_.emplace_back(restarts_[restarted_.size()]);
+  if (const auto own = std::ranges::find(sample_.nodes, node); own != sample_.nodes.end())
+    turn_ = static_cast<std::size_t>(own - sample_.nodes.begin());
+  restart_began_ = now;
+  next_read_ = 0;
+  is_set_up_ = !sample_.set_up;
+  lacking_until_.reset();
+  faults_.restart({node}, FaultRunner::Restart::kToReadCold, now, output);
+}
+
+bool ColdReads::run_due(Now now, RunOutput& output) {
+  for (const ExaminerClients::Reply& reply : own_.take_replies()) {
+    if (!restarts_.empty()) take(reply, now.monotonic, output);
+  }
+  if (faults_.is_restarting()) return false;
+  if (restarts_.empty()) return true;
+  if (faults_.counts().restarts != restarts_before_ + restarted_.size()) {
+    give_up("it could not be restarted");
+  } else if (next_read_ == sample_.reads.size()) {
+    restart_next(now.monotonic, output);
+  } else if (now.monotonic > deadline_ || faults_.count_crashed() > 0) {
+    give_up(restarted_.empty() ? "the reads before a restart took too long"
+                               : "the system did not answer soon after a restart");
+  } else if (own_.is_idle() && now.monotonic >= rests_until_) {
+    ask(now, output);
+  }
+  return restarts_.empty();
+}
+
+}  // namespace ordeal
