@@ -50,7 +50,7 @@ inline constexpr const char* kReadPlace = "read";
 /// A round lists this among its anomalies, although it does not fail the round.
 inline constexpr const char* kDiffers = "differs";
 // Values of a column, beside its own texts.
-inline constexpr const char* kNull = "null";
+inline constexpr const char* kNullText = "null";
 inline constexpr const char* kNotNull = "not null";
 /// This stands between the values of a write's rows, if they have several.
 inline constexpr const char* kValueSeparator = " | ";

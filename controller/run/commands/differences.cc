@@ -40,7 +40,8 @@ std::vector<const Value*> entries_of_runs(const Value& runs, std::int64_t last) 
 }
 
 std::string_view value_in_entry(const Value* entry) {
-  return entry != nullptr && entry->as_string() != nullptr ? std::string_view(*entry->as_string()) : kNull;
+  return entry != nullptr && entry->as_string() != nullptr ? std::string_view(*entry->as_string())
+                                                           : kNullText;
 }
 
 std::string count_in_entry(const Value* entry) {
@@ -53,7 +54,7 @@ std::int64_t count_in_text(std::string_view text) {
 
 bool has_null(const std::string& text) {
   const std::string padded = kValueSeparator + text + kValueSeparator;
-  return padded.find(fmt::format("{0}{1}{0}", kValueSeparator, kNull)) != std::string::npos;
+  return padded.find(fmt::format("{0}{1}{0}", kValueSeparator, kNullText)) != std::string::npos;
 }
 
 bool are_all(const std::vector<std::string>& texts, const std::string& wanted) {

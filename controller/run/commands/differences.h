@@ -53,7 +53,7 @@ class Differences {
   };
   /// What all writes have left at one key.
   struct Series {
-    std::string usual = kNull;
+    std::string usual = kNullText;
     bool is_stated = false;
     bool is_compared = true;
     bool only_surplus = false;

@@ -50,8 +50,8 @@ std::string yaml_word(const std::string& text) {
            c == '.' || c == '/' || c == '-';
   };
   const bool is_word =
-      !text.empty() && std::ranges::all_of(text, is_plain) && text != "-" && ascii_lower(text) != kNull;
-  return is_word || text == kNull || text == kNotNull ? text : print_json(text);
+      !text.empty() && std::ranges::all_of(text, is_plain) && text != "-" && ascii_lower(text) != kNullText;
+  return is_word || text == kNullText || text == kNotNull ? text : print_json(text);
 }
 
 std::string footprint_line(const Footprints::Counts& counts) {

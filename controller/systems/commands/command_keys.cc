@@ -45,7 +45,7 @@ std::string read_column(const YamlNode& node, const std::string& path) {
   if (node.is_map()) fail(node, path + " has a map as a value. Name its member as in {data.status: paid}");
   std::set<std::string> texts;
   for (const YamlNode& each : node.is_list() ? node.items : std::vector{node})
-    texts.insert(each.is_null() ? kNull : printable(read_text(each, path)));
+    texts.insert(each.is_null() ? kNullText : printable(read_text(each, path)));
   return fmt::to_string(fmt::join(texts, kValueSeparator));
 }
 

@@ -80,9 +80,9 @@ void FoundMarks::add_values(const std::string& place, const std::set<std::int64_
     const bool is_vague = is_stated
                               ? stated->second.at(column) == kNotNull
                               : request_.values && std::ranges::count(request_.values->at(place), column) > 0;
-    const std::string text =
-        is_vague ? kNotNull
-                 : value_text(cell, settings_.mark_prefix, is_stated && stated->second.at(column) != kNull);
+    const std::string text = is_vague ? kNotNull
+                                      : value_text(cell, settings_.mark_prefix,
+                                                   is_stated && stated->second.at(column) != kNullText);
     std::map<std::int64_t, Values>& writes = places_[place].columns[column];
     for (const std::int64_t number : numbers) {
       writes[number].texts.insert(text);
@@ -105,7 +105,7 @@ Value::Map FoundMarks::values_of(const std::string& name, const Place& place) co
     if (!is_stated && is_ignored_column(settings_, fmt::format("{}.{}", name, column))) continue;
     Value::List runs;
     for (auto [number, values] : writes) {
-      if (values.rows < place.counts.at(number)) values.texts.insert(kNull);
+      if (values.rows < place.counts.at(number)) values.texts.insert(kNullText);
       if (number <= request_.last)
         add_to_runs(runs, number, fmt::to_string(fmt::join(values.texts, kValueSeparator)));
     }

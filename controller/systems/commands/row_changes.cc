@@ -136,7 +136,7 @@ class TableComparison {
       if (before.empty() || before.mapped().text != cell.text)
         add(name, step_between(before.empty() ? Cell() : before.mapped(), cell));
     }
-    for (const auto& each : old) add(each.first, kNull);
+    for (const auto& each : old) add(each.first, kNullText);
     if (!words.empty()) add_words("changed", words);
   }
 

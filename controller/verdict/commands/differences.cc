@@ -63,7 +63,7 @@ std::vector<Difference> differences_of(const RoundFacts& facts) {
 }
 
 std::string shown_value(const std::string& value) {
-  return value == kNull || value == kNotNull ? value : fmt::format("\"{}\"", terminal_text(value));
+  return value == kNullText || value == kNotNull ? value : fmt::format("\"{}\"", terminal_text(value));
 }
 
 /// `status is "pending" instead of "paid"`.
