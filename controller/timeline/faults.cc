@@ -119,7 +119,7 @@ void add_downtime(const NodeDowntime& down, std::vector<FaultRecord>& faults) {
 }
 
 /// "n1 | n2 n3", where two nodes are in one group when both directions between them are open. Empty unless
-/// there are as many cuts as directions between the groups.
+/// the cuts are exactly the directions between the groups.
 std::string list_groups(const std::set<Cut>& cuts, std::uint32_t nodes) {
   std::vector<std::string> groups;
   std::set<NodeId> placed;
@@ -134,6 +134,10 @@ std::string list_groups(const std::set<Cut>& cuts, std::uint32_t nodes) {
       }
     }
     std::ranges::sort(group);
+    const auto is_inside = [&](const Cut& cut) {
+      return std::ranges::binary_search(group, cut.from) && std::ranges::binary_search(group, cut.to);
+    };
+    if (std::ranges::any_of(cuts, is_inside)) return "";
     groups.push_back(node_list_words(group));
     across += group.size() * (nodes - group.size());
   }

@@ -238,6 +238,14 @@ TEST(DescribeTargets, CountsWhatIsNoSplit) {
   EXPECT_EQ(describe_targets(partition(cuts), 5), "8 of 20 directions cut");
 }
 
+TEST(DescribeTargets, AsManyCutsAsASplitHasAreNotThatSplit) {
+  // n4 loses one direction to each node. The four other cuts lie among those nodes.
+  EXPECT_EQ(describe_targets(partition({cut(4, 1), cut(4, 2), cut(4, 3), cut(4, 5), cut(1, 2), cut(2, 1),
+                                        cut(3, 5), cut(5, 3)}),
+                             5),
+            "8 of 20 directions cut");
+}
+
 TEST(MeasuredCuts, ReadsWhatTheProbeReports) {
   const Value measured =
       Value::Map{{"pairs", 6}, {"cut", Value::List{Value::List{"n1", "n2"}, Value::List{"n3", "n2"}}}};
