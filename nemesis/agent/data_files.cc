@@ -14,11 +14,16 @@
 #include <chrono>
 #include <cstring>
 #include <filesystem>
+#include <map>
+#include <utility>
 
 namespace ordeal::agent {
 namespace {
 
 constexpr std::int64_t kSearchedBytes = 4 << 20;
+constexpr std::int64_t kDataPieceBytes = 64 << 10;
+/// Of a larger file, this many pieces are read, at even distances.
+constexpr std::size_t kDataPiecesMax = 4096;
 constexpr std::int64_t kFingerprintBytes = 256;
 constexpr std::chrono::seconds kRecentlyWritten{5};
 /// A smaller file is as a rule a marker that the node can do without.
@@ -53,6 +58,44 @@ std::int64_t fingerprint_of(std::string_view bytes) {
 
 std::int64_t count_data(const std::string& bytes) {
   return std::ssize(bytes) - std::count(bytes.begin(), bytes.end(), '\0');
+}
+
+/// By their offsets, the pieces of a file that have bytes other than zero, and how many. The search ends once
+/// it has found `enough` of those.
+std::map<std::int64_t, std::int64_t> find_data(const std::string& path, std::int64_t enough = INT64_MAX) {
+  const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  std::vector<std::int64_t> offsets;
+  for (off_t at = 0; (at = lseek(file.get(), at, SEEK_DATA)) >= 0; at += kDataPieceBytes)
+    offsets.push_back(at);
+  std::map<std::int64_t, std::int64_t> pieces;
+  const std::size_t stride = offsets.size() / kDataPiecesMax + 1;
+  // Preallocated zeros may fill all pieces of the first pass.
+  for (std::size_t first = 0; first < stride && pieces.empty(); ++first) {
+    for (std::size_t i = first; i < offsets.size() && enough > 0; i += stride) {
+      const std::int64_t data = count_data(read_range(path, offsets[i], kDataPieceBytes));
+      if (data > 0) pieces[offsets[i]] = data;
+      enough -= data;
+    }
+  }
+  return pieces;
+}
+
+std::int64_t sum_of_data(const std::map<std::int64_t, std::int64_t>& pieces) {
+  std::int64_t sum = 0;
+  for (const auto& [offset, data] : pieces) sum += data;
+  return sum;
+}
+
+/// The place of a bit that is flipped after the `earlier` ones, which its fingerprint may cover.
+BitPlace place_after(const std::vector<BitPlace>& earlier, const std::string& file, std::int64_t offset) {
+  const std::int64_t from = std::max<std::int64_t>(offset + 1 - kFingerprintBytes, 0);
+  std::string bytes = read_range(file, from, offset + 1 - from);
+  bytes.resize(static_cast<std::size_t>(offset + 1 - from));
+  bytes.back() ^= 1;
+  for (const BitPlace& place : earlier) {
+    if (place.offset >= from) bytes[static_cast<std::size_t>(place.offset - from)] ^= 1;
+  }
+  return {file, offset, fingerprint_of(bytes)};
 }
 
 std::vector<DataFile> list_files(const DataFolder& folder, const std::vector<std::string>& patterns) {
@@ -92,7 +135,7 @@ Result<std::vector<std::string>> choose_files(const DataFolder& folder,
     const bool has_enough = std::ranges::any_of(
         files, [&](const DataFile& newer) { return newer.written > file.written + kRecentlyWritten; });
     if (patterns.empty() && has_enough) break;
-    file.data_bytes = count_data(read_range(file.path, 0, kSearchedBytes));
+    file.data_bytes = sum_of_data(find_data(file.path, kSearchedBytes));
     if (file.data_bytes > 0) files.push_back(std::move(file));
   }
   if (files.empty()) {
@@ -115,20 +158,19 @@ Result<std::vector<std::string>> choose_files(const DataFolder& folder,
 }
 
 std::vector<BitPlace> choose_bits(const std::string& file, std::int64_t count) {
-  std::string bytes = read_range(file, 0, kSearchedBytes);
-  const std::int64_t data = count_data(bytes);
+  const std::map<std::int64_t, std::int64_t> pieces = find_data(file);
+  const std::int64_t data = sum_of_data(pieces);
   std::vector<BitPlace> places;
-  std::int64_t seen = 0;
-  for (std::int64_t offset = 0; offset < std::ssize(bytes) && std::ssize(places) < count; ++offset) {
-    char& byte = bytes[static_cast<std::size_t>(offset)];
-    // The last term keeps records of one size from all being hit in the same field.
-    const std::int64_t nth = std::ssize(places);
-    const std::int64_t wanted = data * (count + 2 * nth + 1) / (4 * count) + nth;
-    if (byte == '\0' || seen++ < wanted) continue;
-    byte ^= 1;
-    const auto size = static_cast<std::size_t>(std::min(offset + 1, kFingerprintBytes));
-    const std::string_view before = std::string_view(bytes).substr(0, static_cast<std::size_t>(offset + 1));
-    places.push_back({file, offset, fingerprint_of(before.substr(before.size() - size))});
+  // The last term keeps records of one size from all being hit in the same field.
+  const auto wanted = [&] { return data * (2 * std::ssize(places) + 1) / (2 * count) + std::ssize(places); };
+  std::int64_t before = 0;
+  for (const auto& [from, piece_data] : pieces) {
+    std::int64_t seen = std::exchange(before, before + piece_data);
+    const std::string bytes = wanted() < before ? read_range(file, from, kDataPieceBytes) : "";
+    for (std::size_t i = 0; i < bytes.size() && std::ssize(places) < count; ++i) {
+      if (bytes[i] != '\0' && seen++ >= wanted())
+        places.push_back(place_after(places, file, from + static_cast<std::int64_t>(i)));
+    }
   }
   return places;
 }

@@ -35,8 +35,8 @@ struct BitPlace {
   std::int64_t fingerprint = 0;  ///< of the bytes up to and with this one, once it is flipped
 };
 
-/// Bytes that are not zero, spread over the middle half of the file's data, so that preallocated room is
-/// never hit. Flip them in this order, and restore them in the opposite one.
+/// Bytes that are not zero, spread evenly over all of the file's data, so that preallocated room is never
+/// hit. Flip them in this order, and restore them in the opposite one.
 [[nodiscard]] std::vector<BitPlace> choose_bits(const std::string& file, std::int64_t count);
 /// Makes the bit flipped or as it was. Doing it twice does no harm: a guardian and the next agent may both
 /// undo.

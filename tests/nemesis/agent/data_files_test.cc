@@ -47,13 +47,28 @@ TEST(DataFiles, FlipsBitsOfDataAndPutsThemBack) {
   const std::string wal = folder.write("wal", std::string(16, 'b') + room);
   const std::vector<BitPlace> places = choose_bits(wal, 2);
   for (const BitPlace& place : places) ASSERT_TRUE(set_flipped(place, true).ok());
-  EXPECT_EQ(read_file(wal), "bbbbbbcbbbbcbbbb" + room);
+  EXPECT_EQ(read_file(wal), "bbbbcbbbbbbbbcbb" + room);
   for (int undoers = 0; undoers < 2; ++undoers) {
     for (auto place = places.rbegin(); place != places.rend(); ++place)
       ASSERT_TRUE(set_flipped(*place, false).ok());
   }
   EXPECT_EQ(read_file(wal), std::string(16, 'b') + room);
   EXPECT_EQ(choose_bits(folder.write("one", "x"), 8).size(), 1U);
+}
+
+TEST(DataFiles, FlipsBitsInAllOfTheData) {
+  const ordeal::test::TemporaryDirectory folder;
+  constexpr std::int64_t kFront = 5 << 20;
+  const std::string reserved = folder.write("reserved", std::string(kFront, 'R') + std::string(1 << 20, 'b'));
+  const std::vector<BitPlace> places = choose_bits(reserved, 8);
+  ASSERT_EQ(places.size(), 8U);
+  EXPECT_LT(places.front().offset, 1 << 20);
+  EXPECT_GT(places.back().offset, kFront);
+  const std::string empty = folder.write("empty", std::string(kFront, '\0') + "bbbb");
+  EXPECT_THAT(choose_files({folder.path()}, {"empty"}).value(), ElementsAre(empty));
+  const BitPlace place = choose_bits(empty, 1).at(0);
+  EXPECT_EQ(place.offset, kFront + 2);
+  EXPECT_TRUE(set_flipped(place, true).ok());
 }
 
 TEST(DataFiles, HealingLeavesARewrittenOrDeletedFileAlone) {
