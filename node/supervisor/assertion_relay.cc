@@ -6,11 +6,13 @@
 #include <fcntl.h>
 #include <sys/inotify.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <vector>
 
@@ -27,6 +29,22 @@ std::string read_bytes(int file, std::int64_t from, std::int64_t to) {
   std::string bytes(static_cast<std::size_t>(to - from), '\0');
   bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(0, pread(file, bytes.data(), bytes.size(), from))));
   return bytes;
+}
+
+/// The entries of a folder in /proc whose names are numbers.
+std::vector<int> numbers_in(const std::string& folder) {
+  std::vector<int> numbers;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    const std::string name = at->path().filename();
+    if (name.find_first_not_of("0123456789") == std::string::npos) numbers.push_back(std::atoi(name.c_str()));
+  }
+  return numbers;
+}
+
+std::string overwritten_words() {
+  return std::string("programs wrote over each other's lines. Let each append its process ID to ") +
+         kAssertionVariable;
 }
 
 }  // namespace
@@ -62,6 +80,7 @@ bool AssertionRelay::follow(bool has_ended) {
   for (std::array<char, 4096> events{}; read(events_, events.data(), events.size()) > 0;) {
   }
   take_new_files();
+  make_writers_append();
   std::error_code ignored;  // Ignored: it is then read again.
   for (auto& [name, file] : files_) {
     read_file(name, file, has_ended);
@@ -88,6 +107,39 @@ void AssertionRelay::take_new_files() {
   }
 }
 
+/// Workers that start at the same moment open the file before it is renamed, and each keeps its own position.
+void AssertionRelay::make_writers_append() {
+  if (std::ranges::none_of(files_, [](const auto& each) { return each.second.searches_left > 0; })) return;
+  for (const int process : numbers_in("/proc")) {
+    const std::string folder = "/proc/" + std::to_string(process) + "/fd/";
+    for (const int descriptor : numbers_in(folder)) {
+      std::error_code closed;  // Ignored: it then writes nothing more.
+      const std::filesystem::path path =
+          std::filesystem::read_symlink(folder + std::to_string(descriptor), closed);
+      const auto file = files_.find(path.filename());
+      if (file != files_.end() && path.parent_path().filename() == folder_.filename())
+        make_append(process, descriptor, file->first, file->second);
+    }
+  }
+  for (auto& [name, file] : files_) file.searches_left = std::max(file.searches_left - 1, 0);
+}
+
+/// The copy of a descriptor shares its flags with the original. It needs the right to trace the process.
+void AssertionRelay::make_append(int process, int descriptor, const std::string& name, File& file) {
+  const os::Fd handle(static_cast<int>(syscall(SYS_pidfd_open, process, 0)));
+  const os::Fd copy(static_cast<int>(syscall(SYS_pidfd_getfd, handle.get(), descriptor, 0)));
+  const int flags = fcntl(copy.get(), F_GETFL);
+  std::error_code gone;  // Ignored: it is then not this file.
+  if (flags < 0 || (flags & O_ACCMODE) == O_RDONLY || (flags & O_APPEND) != 0 ||
+      !std::filesystem::equivalent("/proc/self/fd/" + std::to_string(copy.get()), folder_ / name, gone))
+    return;
+  // Its next write moves the position to the end of the file, so that is read first.
+  file.placed_bytes += std::max<off_t>(lseek(copy.get(), 0, SEEK_CUR), 0);
+  struct stat facts {};
+  if (fcntl(copy.get(), F_SETFL, flags | O_APPEND) != 0 || fstat(copy.get(), &facts) != 0) return;
+  if (file.placed_bytes > facts.st_size) say_unread(overwritten_words());
+}
+
 void AssertionRelay::read_file(const std::string& name, File& file, bool has_ended) {
   const std::filesystem::path path = folder_ / name;
   struct stat facts {};
@@ -98,12 +150,15 @@ void AssertionRelay::read_file(const std::string& name, File& file, bool has_end
   file.changed_ns = changed_ns;
   const os::Fd input(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
   if (!input.open()) return say_unread(std::string("their file cannot be opened: ") + std::strerror(errno));
-  // Workers that start at the same moment still share a file, and write over lines that were read.
+  // Writers that could not be made to append may write over lines that were read, and over others too.
   const auto hash = [&] {
     return file.offset > kRereadBytesMax ? 0
                                          : std::hash<std::string>()(read_bytes(input.get(), 0, file.offset));
   };
-  if (file.size < file.offset || hash() != file.hash) file.offset = 0;
+  if (file.offset > 0 && (file.size < file.offset || hash() != file.hash)) {
+    say_unread(overwritten_words());
+    file.offset = 0;
+  }
   if (file.size - file.offset > (kBacklogMebibytesMax << 20U)) {
     say_unread("more than " + std::to_string(kBacklogMebibytesMax) + " MiB came at once. Write fewer events");
     file.offset = file.size;

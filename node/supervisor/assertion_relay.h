@@ -35,9 +35,14 @@ class AssertionRelay {
     std::size_t hash = 0;     ///< of the bytes before that, while they are few
     std::int64_t size = -1;
     std::int64_t changed_ns = 0;
+    /// How often its writers are still searched for. One may be in the middle of its `open` at first.
+    int searches_left = 2;
+    std::int64_t placed_bytes = 0;  ///< that they had written at positions of their own, when they were found
   };
 
   void take_new_files();
+  void make_writers_append();
+  void make_append(int process, int descriptor, const std::string& name, File& file);
   void read_file(const std::string& name, File& file, bool has_ended);
   void repeat(const File& file, std::string_view line, bool has_newline);
   void say_once(const std::string& key, const std::string& record);
