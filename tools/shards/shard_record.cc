@@ -20,6 +20,8 @@
 namespace ordeal::shards {
 namespace {
 
+constexpr std::uint64_t kProgramBytesMax = std::uint64_t{1} << 30U;
+
 constexpr std::array<std::string_view, 4> kShardStates = {"running", "finished", "interrupted", "failed"};
 constexpr std::size_t kShardLogChunkBytes = std::size_t{16} * 1024;
 constexpr Duration kShardProgressPeriod = seconds(2);
@@ -41,6 +43,7 @@ static void json_fields(JsonFields& json, ShardRecord& record) {
   json.field("work", record.work);
   json.field("details", record.details);
   json.field("build", record.build);
+  json.field("program", record.program);
   const bool lacks_state =
       json.word("state", record.state, ShardState::kFailed, shard_state_name).has_value();
   if (const auto code = json.converted("exit_code", static_cast<std::uint8_t>(record.exit_code)))
@@ -154,6 +157,8 @@ Result<ShardWriter> ShardWriter::begin(const std::filesystem::path& store, Shard
   Result<report::HistoryWriter> log = report::HistoryWriter::open(shard_log_path(path));
   if (!log.ok()) return log.error();
   record.build = report::build_name();
+  if (const Result<std::string> program = os::read_file("/proc/self/exe", kProgramBytesMax); program.ok())
+    record.program = work_digest(*program);
   if (const Status written = os::replace_file(path, print_shard_record(record)); !written.ok())
     return written.error();
   return ShardWriter(path, std::move(record), *std::move(log), total, observer);

@@ -47,6 +47,8 @@ struct ShardRecord {
   Duration length = {};
   std::uint64_t lines = 0;  ///< of the log; with the checksum, unknown while it is running
   std::uint64_t checksum = 0;
+  /// A digest of the executable, which tells apart two builds of one commit. Empty: it is not known.
+  std::string program = {};
 };
 
 /// Stands for a long text in ShardRecord::work.

@@ -36,6 +36,12 @@ Status check_shards_belong_together(const std::vector<FoundShard>& shards) {
           fmt::format("{} was written by Ordeal {}, but {} by {}. Run all shards with the same build",
                       shard.file.string(), shard.record.build, shards.front().file.string(),
                       shards.front().record.build));
+    const std::string& program = shards.front().record.program;
+    if (!program.empty() && !shard.record.program.empty() && shard.record.program != program)
+      return invalid_argument(
+          fmt::format("{} and {} were written by different builds of Ordeal {}. Run all shards with the same "
+                      "executable",
+                      shard.file.string(), shards.front().file.string(), shard.record.build));
     if (const std::string words = shard_difference(shards.front().record, shard.record); !words.empty())
       return invalid_argument(
           fmt::format("{} and {} are not shards of the same command. They differ in: {}. Run the odd shard "

@@ -189,6 +189,9 @@ class Sim(Case):
         self.ordeal(*self.small(), "--shard", "2/3", "--store", "third", code=0)
         self.assert_not_valid([stores[0], "third"], REFUSED, "the number of shards")
         record = self.folder / "shard2/shards/2-of-2.json"
+        self.assertRegex(json.loads(record.read_text())["program"], "^[0-9a-f]{16}$")
+        record.write_text(json.dumps(json.loads(record.read_text()) | {"program": "0123456789abcdef"}))
+        self.assert_not_valid(stores, REFUSED, "different builds of Ordeal")
         record.write_text(json.dumps(json.loads(record.read_text()) | {"build": "0.0.1"}))
         self.assert_not_valid(stores, REFUSED, "written by Ordeal 0.0.1")
 
