@@ -189,6 +189,10 @@ Status ProgramFaults::check_servers(const shim::Readers& readers, Before& before
   const std::vector<ProcessRef> servers = serving_processes(family);
   std::vector<ProcessRef> involved = back_end_processes(family);
   involved.insert(involved.end(), servers.begin(), servers.end());
+  // Nothing shows whether a Unix socket is in use. So its owner needs the library, but its reads do not
+  // count.
+  const std::vector<ProcessRef> in_use = involved;
+  for (const ProcessRef& process : unix_back_end_processes(family)) involved.push_back(process);
   const std::optional<ProcessRef> traced = find_traced(replica_);
   const auto name_of = [](const ProcessRef& process) {
     const auto name = read_small_file(fmt::format("/proc/{}/comm", process.pid));
@@ -197,7 +201,7 @@ Status ProgramFaults::check_servers(const shim::Readers& readers, Before& before
   bool read = servers.empty();  // A lock client, say, listens on nothing. Then any process counts.
   for (const ProcessRef& server : involved) {
     if (readers.has_read(server.pid, before.at.ns())) {
-      read = true;
+      read = read || std::ranges::count(in_use, server) > 0;
       continue;
     }
     const auto maps = os::read_file(fmt::format("/proc/{}/maps", server.pid));

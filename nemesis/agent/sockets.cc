@@ -50,14 +50,8 @@ std::uint16_t port_in(std::string_view endpoint) {
   return static_cast<std::uint16_t>(hex_number(endpoint.substr(endpoint.find(':') + 1)));
 }
 
-std::vector<ProcessRef> owners_of_ports(std::vector<ProcessRef> family,
-                                        const std::vector<SocketEntry>& sockets,
-                                        const std::set<std::uint16_t>& ports, bool also_loopback = false) {
-  std::set<std::string> links;
-  for (const SocketEntry& socket : sockets) {
-    if ((also_loopback || !socket.loopback) && ports.contains(socket.port))
-      links.insert(fmt::format("socket:[{}]", socket.inode));
-  }
+/// `links`: as /proc shows them for descriptors.
+std::vector<ProcessRef> owners_of_links(std::vector<ProcessRef> family, const std::set<std::string>& links) {
   std::erase_if(family, [&](const ProcessRef& process) {
     std::error_code error;
     for (std::filesystem::directory_iterator it(fmt::format("/proc/{}/fd", process.pid), error), end;
@@ -68,6 +62,17 @@ std::vector<ProcessRef> owners_of_ports(std::vector<ProcessRef> family,
     return true;
   });
   return family;
+}
+
+std::vector<ProcessRef> owners_of_ports(std::vector<ProcessRef> family,
+                                        const std::vector<SocketEntry>& sockets,
+                                        const std::set<std::uint16_t>& ports, bool also_loopback = false) {
+  std::set<std::string> links;
+  for (const SocketEntry& socket : sockets) {
+    if ((also_loopback || !socket.loopback) && ports.contains(socket.port))
+      links.insert(fmt::format("socket:[{}]", socket.inode));
+  }
+  return owners_of_links(std::move(family), links);
 }
 
 std::set<std::uint16_t> listening_ports(const std::vector<SocketEntry>& sockets) {
@@ -242,6 +247,23 @@ std::vector<ProcessRef> back_end_processes(const std::vector<ProcessRef>& family
   }
   std::erase_if(sockets, [](const SocketEntry& socket) { return !socket.listens; });
   return owners_of_ports(family, sockets, used, /*also_loopback=*/true);
+}
+
+std::vector<ProcessRef> unix_back_end_processes(const std::vector<ProcessRef>& family) {
+  constexpr std::uint32_t kAcceptsConnections = 1U << 16U;
+  const Result<std::string> table = os::read_file("/proc/net/unix");
+  std::istringstream lines(table.ok() ? *table : "");
+  std::set<std::string> links;
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::array<std::string, 7> fields;
+    for (std::string& field : fields) words >> field;
+    if ((hex_number(fields[3]) & kAcceptsConnections) != 0) links.insert("socket:[" + fields[6] + "]");
+  }
+  std::vector<ProcessRef> owners = owners_of_links(family, links);
+  // For a process with a port, such as an exporter, the socket is as a rule only for its administration.
+  for (const ProcessRef& process : listening_processes(owners)) std::erase(owners, process);
+  return owners;
 }
 
 std::set<std::uint16_t> tcp_ports_of(const std::vector<ProcessRef>& family) {

@@ -66,6 +66,8 @@ struct Partners {
 [[nodiscard]] bool is_listening(const std::vector<ProcessRef>& family);
 /// Those of `family` whose port is in use by the loopback address, as a server behind a proxy is.
 [[nodiscard]] std::vector<ProcessRef> back_end_processes(const std::vector<ProcessRef>& family);
+/// Those of `family` that listen on a Unix socket, and on no port for other machines.
+[[nodiscard]] std::vector<ProcessRef> unix_back_end_processes(const std::vector<ProcessRef>& family);
 /// The TCP ports on which `family` listens for other machines.
 [[nodiscard]] std::set<std::uint16_t> tcp_ports_of(const std::vector<ProcessRef>& family);
 

@@ -1,5 +1,6 @@
 """A proxy that logs each request with the time, and a back end on the loopback address that it starts with an
-empty environment. Wrong: the back end's ids are the time, so they repeat after a jump back."""
+empty environment. Wrong: the back end's ids are the time, so they repeat after a jump back.
+With the mode `unix`, the back end listens on a Unix socket."""
 import json
 import socket
 import subprocess
@@ -10,8 +11,8 @@ from client import ask
 from wire import MODE, fail, ok, serve
 
 
-def back_end():
-    with socket.create_server(("127.0.0.1", 7070)) as server:
+def back_end(address, family):
+    with socket.create_server(address, family=family) as server:
         while True:
             with server.accept()[0] as connection:
                 op = json.loads(connection.makefile().readline())
@@ -22,10 +23,17 @@ def back_end():
 
 def forward(op):
     print(time.time(), op["f"])
+    if MODE == "unix":
+        with socket.socket(socket.AF_UNIX) as connection:
+            connection.connect("\0back")
+            connection.sendall(json.dumps(op).encode() + b"\n")
+            return json.loads(connection.makefile().readline())
     return ask({**op, "nodes": {"back": "127.0.0.1"}, "node": "back"})
 
 
-if MODE == "back":
-    back_end()
-subprocess.Popen([sys.executable, "-BS", __file__, "", "", "back", "", ""], env={})
+if MODE == "back-plain":
+    back_end(("127.0.0.1", 7070), socket.AF_INET)
+if MODE == "back-unix":
+    back_end("\0back", socket.AF_UNIX)
+subprocess.Popen([sys.executable, "-BS", __file__, "", "", "back-" + MODE, "", ""], env={})
 serve(forward)
