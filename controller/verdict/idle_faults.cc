@@ -1,5 +1,6 @@
 // Rule 7 of the verdict: a fault that did nothing is not counted.
 
+#include "checkers/detail_members.h"
 #include "common/byte_text.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/listed_faults.h"
@@ -12,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 namespace ordeal::verdict {
 namespace {
@@ -118,13 +120,36 @@ std::optional<std::string> surviving_writes(const std::vector<FaultRecord>& faul
   return std::nullopt;
 }
 
+/// By node, "/srv/notes, which n1 wrote outside {{data}}". `marked`: only from losses that have this counter.
+std::map<std::string, std::string> outside_files(const std::vector<FaultRecord>& faults,
+                                                 std::string_view marked) {
+  std::map<std::string, std::string> words;
+  for (const FaultRecord& fault : faults) {
+    for (const auto& [node, counters] : totals_of(fault)) {
+      const std::vector<std::string> files = detail_texts(counters, "outside");
+      if (!files.empty() && counters.find(marked) != nullptr)
+        words.try_emplace(node, fmt::format("{}, which {} wrote outside {{{{data}}}}",
+                                            printable(files.front()), printable(node)));
+    }
+  }
+  return words;
+}
+
 std::optional<std::string> missing_files(const std::vector<FaultRecord>& faults) {
+  const std::map<std::string, std::string> with_only_logs = outside_files(faults, "only_logs");
   std::uint64_t losses = 0;
   for (const FaultRecord& fault : faults) {
-    const auto written = total_of(fault, "written_files");
-    if (written.value_or(0) > 0) return std::nullopt;
-    if (written) ++losses;
+    for (const auto& [node, counters] : totals_of(fault)) {
+      if (report::counter_in(counters, "written_files").value_or(0) > 0 && !with_only_logs.contains(node))
+        return std::nullopt;
+    }
+    if (total_of(fault, "written_files")) ++losses;
   }
+  if (!with_only_logs.empty())
+    return fmt::format(
+        "no power loss reached {}, so durability was not tested. The files in {{{{data}}}} look like logs, "
+        "because they were only appended to, and not synced. Keep all of the system's files in {{{{data}}}}",
+        with_only_logs.begin()->second);
   if (losses == 0) return std::nullopt;
   return fmt::format(
       "{} found no file in {{{{data}}}} that was written during the load, so durability was not tested. What "
@@ -239,6 +264,11 @@ void judge_faults(const Plan& plan, bool has_peer_traffic, const std::vector<Fau
   const std::vector<FaultRecord> whole =
       needed.data_files ? without_missed_shapes(plan, faults, summary.unchecked) : faults;
   for (VacuousReason& reason : missing_effects(whole, needed)) summary.vacuous.push_back(std::move(reason));
+  std::vector<std::string> unreached;
+  for (const auto& [node, words] : outside_files(faults, "written_files"))
+    unreached.push_back("the durability of " + words);
+  if (std::ranges::count(summary.vacuous, "no-data-files", &VacuousReason::code) == 0)
+    add_unchecked("durability", unreached, summary.unchecked);
   count_effects(plan, needed.peer_traffic, faults, summary);
   require_own_faults(plan, faults, summary.vacuous);
 }

@@ -15,6 +15,7 @@ namespace {
 /// The loss is measured by comparing files before and after it. Beyond this many bytes it is a lower bound.
 constexpr std::size_t kComparedBytesMax = 64 << 20;
 constexpr std::size_t kListedFilesMax = 32;
+constexpr std::size_t kOutsideFilesMax = 3;
 constexpr std::size_t kPieceBytes = 64 << 10;
 
 std::string read_piece(const os::Fd& file, off_t at) {
@@ -142,6 +143,12 @@ Result<boost::json::object> PowerLoss::strike(PowerShape shape, const Rng& rng) 
   boost::json::object counters{
       {"own_disk", is_real ? 1 : 0}, {"written_files", seen.files}, {"lost_bytes", loss->lost_bytes}};
   if (watch_) counters["written_file_bytes"] = seen.file_bytes;
+  if (!seen.outside.empty()) {
+    boost::json::array& listed = counters["outside"].emplace_array();
+    for (std::size_t i = 0; i < std::min(seen.outside.size(), kOutsideFilesMax); ++i)
+      listed.emplace_back(printable(seen.outside[i]));
+  }
+  if (seen.has_only_logs) counters["only_logs"] = 1;
   if (is_real && seen.unflushed_bytes > 0) counters["unflushed_bytes"] = seen.unflushed_bytes;
   if (!is_real && calls_->is_listening() && is_blind()) counters["unseen_io"] = 1;
   if (!loss->files.empty()) {

@@ -2,7 +2,7 @@
 // Follows a node's writes during the load, to show whether a power loss tests anything. It tells the files
 // that the load wrote from those that the node writes whenever it starts, such as a pid file. It also notices
 // writes that reach the node's own disk and are never flushed. A real disk could lose those, but a loop
-// device cannot.
+// device cannot. And it notices files outside the data folder, which no power loss reaches.
 
 #include "common/time.h"
 #include "nemesis/agent/replica.h"
@@ -13,6 +13,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -53,6 +54,9 @@ class WriteWatch {
     std::uint64_t files = 0;            ///< that the load has written since the watch began
     std::uint64_t file_bytes = 0;       ///< their sizes
     std::uint64_t unflushed_bytes = 0;  ///< see UnflushedWrites; since the node last started
+    /// The files outside the folder that may be data. Those that are open for reading come first.
+    std::vector<std::string> outside = {};
+    bool has_only_logs = false;  ///< in the folder, while a file outside is open for reading and writing
   };
 
   /// Watches from now on, in a thread of its own.
@@ -63,12 +67,14 @@ class WriteWatch {
 
   /// The node is about to be ended. Its writes do not count again until its successor serves.
   void note_end();
-  /// As of the last note_end().
+  /// As of the last note_end(). Requires: the power loss has taken the unsynced writes.
   [[nodiscard]] Seen seen() const;
 
  private:
   /// Requires: the lock.
   void look();
+  void begin_load();
+  void note_open_files(const std::vector<ChangedFile>& written);
 
   const Replica replica_;
   const std::string folder_;
@@ -81,7 +87,13 @@ class WriteWatch {
   MonotonicTime started_by_;                   ///< from then on `running_` counts as started
   std::optional<std::int64_t> load_since_ns_;  ///< as a file's time; none: the node is down or starting
   UnflushedWrites unflushed_;
-  std::map<std::string, std::uint64_t> sizes_;  ///< of the files that the load has written
+  std::map<std::string, std::uint64_t> sizes_;        ///< of the files that the load has written
+  std::map<std::string, std::uint64_t> first_sizes_;  ///< of all files, at `load_since_ns_`
+  // Of the last note_end().
+  /// If the load only appended to files that are not open for reading: each one's size halfway.
+  std::map<std::string, std::uint64_t> half_sizes_;
+  std::set<std::string> read_outside_;     ///< written during the load, and open for reading too
+  std::set<std::string> written_outside_;  ///< written during the load, and open only for that
   std::thread thread_;
 };
 

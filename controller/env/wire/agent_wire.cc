@@ -310,7 +310,7 @@ Result<std::map<std::string, FaultState>> parse_fault_states(const HttpAnswer& a
       if (member.value().is_int64() && !is_general(member.key()))
         state.counters[std::string(member.key())] = member.value().get_int64();
     }
-    for (const std::string name : {"damaged", "survived", "calls", "reads"}) {
+    for (const std::string name : {"damaged", "survived", "outside", "calls", "reads"}) {
       for (const json::value& item : os::list_at(fault, "/" + name))
         state.lists[name].push_back(os::text_at(item, ""));
     }
