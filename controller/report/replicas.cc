@@ -56,7 +56,7 @@ std::string lag_background(const ReplicaLog& log, Duration end) {
   for (const Heal& heal : log.heals) {
     svg += svg::rect(x(heal.struck), 0, x(heal.healed) - x(heal.struck), height);
     const auto time = log.converged(heal);
-    if (time && !(heal.last && log.dissenter()))
+    if (time && !(heal.last && log.dissenters()))
       svg += svg::path(fmt::format("M{:.1f} 0v{}", x(heal.healed + *time), height), {"converged"});
   }
   const Duration step = seconds(end.ms() / 10'000 + 1);
@@ -90,9 +90,9 @@ std::string lag_figure(const ReplicaLog& log, Duration end) {
 }
 
 std::string convergence_sentence(const ReplicaLog& log) {
-  if (const auto other = log.dissenter())
-    return fmt::format(R"(<p class="bad">n1 and {} still differed at the end of the run.</p>)",
-                       name_at(*other));
+  if (const auto pair = log.dissenters())
+    return fmt::format(R"(<p class="bad">{} and {} still differed at the end of the run.</p>)",
+                       name_at(pair->first), name_at(pair->second));
   std::size_t converged = 0;
   Duration longest;
   for (const Heal& heal : log.heals) {
@@ -120,7 +120,7 @@ std::string heals_table(const ReplicaLog& log) {
     std::string all = words(time);
     if (time && heal.healed + *time > heal.calm_until)
       all += " <small>(after the fault-free period ended)</small>";
-    if (time && heal.last && log.dissenter()) all = R"(<span class="bad">states differ</span>)";
+    if (time && heal.last && log.dissenters()) all = R"(<span class="bad">states differ</span>)";
     rows.push_back({moment_words(heal.healed) + (heal.last ? " (final)" : ""), all});
     if (!each_replica) continue;
     for (const auto& each : log.caught_up(heal)) rows.back().push_back(words(each));
@@ -237,9 +237,9 @@ std::string comparisons(const ReplicaLog& log, const HistoryTable& history) {
                         name_at(apart.nodes[0]), name_at(apart.nodes[1]), when,
                         side_by_side(log, history, apart, from));
   };
-  if (const auto other = log.dissenter())
-    add({{0, *other}, last_time(history)}, log.allowed ? log.heals.back().calm_until : Duration(),
-        "when the run ended");
+  if (const auto pair = log.dissenters())
+    add({{pair->first, pair->second}, last_time(history)},
+        log.allowed ? log.heals.back().calm_until : Duration(), "when the run ended");
   std::vector<std::pair<Apart, Duration>> widest;
   for (const Heal& heal : log.heals) {
     const Apart apart = furthest_apart(log, heal);

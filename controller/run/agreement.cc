@@ -36,6 +36,13 @@ void Agreement::follow_faults(MonotonicTime now, bool quiet) {
   }
 }
 
+void Agreement::excuse(const std::set<NodeId>& stopped) {
+  if (ended_ || log_->heals.empty() || (struck_ && !log_->heals.back().last)) return;
+  // One that is back in the end must converge before the final reads ask it.
+  if (log_->heals.back().last) log_->heals.back().stopped.clear();
+  for (const NodeId node : stopped) log_->heals.back().stopped.insert(node.value() - 1);
+}
+
 void Agreement::begin(MonotonicTime now, MonotonicTime healed, Duration time) {
   if (!struck_) follow_faults(now, true);
   log_->heals.push_back({struck_.value_or(healed - start_), healed - start_, now - start_, true});
@@ -43,10 +50,15 @@ void Agreement::begin(MonotonicTime now, MonotonicTime healed, Duration time) {
 }
 
 bool Agreement::have_same_updates() const {
-  return std::ranges::all_of(log_->samples, [this](const auto& samples) {
-    return !samples.empty() && !samples.back().updates.empty() &&
-           samples.back().updates == log_->samples.front().back().updates;
-  });
+  const std::vector<std::uint64_t>* first = nullptr;
+  for (std::size_t node = 0; node < log_->samples.size(); ++node) {
+    const std::vector<ReplicaSample>& samples = log_->samples[node];
+    if (log_->heals.back().stopped.contains(node)) continue;
+    if (samples.empty() || samples.back().updates.empty()) return false;
+    if (first == nullptr) first = &samples.back().updates;
+    if (samples.back().updates != *first) return false;
+  }
+  return true;
 }
 
 bool Agreement::is_over(MonotonicTime now, bool idle) {
@@ -69,10 +81,10 @@ std::string Agreement::end(MonotonicTime now, std::optional<Duration> allowed) {
   Heal& heal = log_->heals.back();
   heal.calm_until = now - start_;
   const auto time = log_->converged(heal);
-  return time && !log_->dissenter()
-             ? fmt::format("all nodes had the same state {} after the heal", to_text(*time))
-             : fmt::format("the nodes do not have the same state {} after the heal",
-                           to_text(heal.calm_until - heal.healed));
+  return time && !log_->dissenters() ? fmt::format("all {}nodes had the same state {} after the heal",
+                                                   heal.stopped.empty() ? "" : "running ", to_text(*time))
+                                     : fmt::format("the nodes do not have the same state {} after the heal",
+                                                   to_text(heal.calm_until - heal.healed));
 }
 
 }  // namespace ordeal

@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace ordeal {
@@ -19,6 +20,8 @@ class Agreement {
   void observe(MonotonicTime now, const NodeObservation& observation);
   /// To be told during the load. `quiet`: no fault is in force or on its way.
   void follow_faults(MonotonicTime now, bool quiet);
+  /// These nodes are down with damaged files now. The others must agree without them.
+  void excuse(const std::set<NodeId>& stopped);
 
   /// `healed`: from when on it counts how long they take. They have `time`, from `now` on.
   void begin(MonotonicTime now, MonotonicTime healed, Duration time);

@@ -18,7 +18,7 @@ std::span<const ReplicaSample> samples_from(const std::vector<ReplicaSample>& sa
 /// How many updates a node had made by the heal, by its own next answer: rather some too many than too few.
 std::uint64_t made_by(const ReplicaLog& log, std::size_t node, const Heal& heal) {
   const ReplicaSample* end = log.known(node, log.heals.back().calm_until);
-  if (end == nullptr) return 0;
+  if (end == nullptr || heal.stopped.contains(node) || log.heals.back().stopped.contains(node)) return 0;
   if (heal.last) return end->updates[node];
   std::optional<std::uint64_t> made;
   for (const ReplicaSample& sample : samples_from(log.samples[node], heal.healed)) {
@@ -57,19 +57,27 @@ std::vector<std::optional<Duration>> ReplicaLog::caught_up(const Heal& heal) con
 
 std::optional<Duration> ReplicaLog::converged(const Heal& heal) const {
   Duration longest;
-  for (const auto& time : caught_up(heal)) {
-    if (!time) return std::nullopt;
-    longest = std::max(longest, *time);
+  const std::vector<std::optional<Duration>> times = caught_up(heal);
+  for (std::size_t node = 0; node < times.size(); ++node) {
+    if (heal.stopped.contains(node)) continue;
+    if (!times[node]) return std::nullopt;
+    longest = std::max(longest, *times[node]);
   }
   return longest;
 }
 
-std::optional<std::size_t> ReplicaLog::dissenter() const {
-  const Duration end(INT64_MAX);
-  const ReplicaSample* first = known(0, end);
-  for (std::size_t node = 1; first != nullptr && node < samples.size(); ++node) {
-    const ReplicaSample* other = known(node, end);
-    if (other != nullptr && other->digest != first->digest) return node;
+std::optional<std::pair<std::size_t, std::size_t>> ReplicaLog::dissenters() const {
+  const std::set<std::size_t> stopped = heals.empty() ? std::set<std::size_t>() : heals.back().stopped;
+  const auto last = [&](std::size_t node) {
+    return stopped.contains(node) ? nullptr : known(node, Duration(INT64_MAX));
+  };
+  for (std::size_t a = 0; a < samples.size(); ++a) {
+    for (std::size_t b = a + 1; last(a) != nullptr && b < samples.size(); ++b) {
+      // The last updates of a stopped node may have reached only some of the others.
+      if (last(b) != nullptr && last(a)->digest != last(b)->digest &&
+          (stopped.empty() || last(a)->updates == last(b)->updates))
+        return std::pair(a, b);
+    }
   }
   return std::nullopt;
 }

@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 namespace ordeal {
@@ -28,6 +30,9 @@ struct Heal {
   Duration healed;
   Duration calm_until;  ///< the next fault, or the last look at the nodes
   bool last = false;    ///< the final heal
+  /// The indexes of the nodes that were down with damaged files after it. They owe no updates, and others
+  /// cannot get theirs.
+  std::set<std::size_t> stopped = {};
 };
 
 struct ReplicaLog {
@@ -40,10 +45,10 @@ struct ReplicaLog {
   [[nodiscard]] const ReplicaSample* known(std::size_t node, Duration at) const;
   /// For each node, how long after the heal it was seen to have all updates from before; none: never.
   [[nodiscard]] std::vector<std::optional<Duration>> caught_up(const Heal& heal) const;
-  /// The longest of these.
+  /// The longest of these, without the stopped nodes.
   [[nodiscard]] std::optional<Duration> converged(const Heal& heal) const;
-  /// The index of a node whose last digest is not that of n1.
-  [[nodiscard]] std::optional<std::size_t> dissenter() const;
+  /// The indexes of two nodes whose last digests differ.
+  [[nodiscard]] std::optional<std::pair<std::size_t, std::size_t>> dissenters() const;
 };
 
 }  // namespace ordeal

@@ -161,6 +161,7 @@ void RunLoop::State::follow_damage() {
                     now.monotonic, *output);
     return true;
   });
+  agreement.excuse(stopped_nodes);
   const std::vector<NodeId> flipped = faults.take_flipped();
   if (!flipped.empty()) live.reset();  // The reads also go to keys that it has forgotten.
   for (const NodeId node : examiner.read_damage(flipped, now, interrupted || !load_began, *output))

@@ -53,6 +53,7 @@ Finding judge_replicas(const ReplicaLog& log) {
     const auto nodes = log.caught_up(heal);
     const Duration calm = heal.calm_until - heal.healed;
     for (std::size_t node = 0; node < nodes.size(); ++node) {
+      if (heal.stopped.contains(node)) continue;
       // A calm that is shorter decides nothing.
       const bool late = std::min(nodes[node].value_or(calm), calm) > *log.allowed;
       if (!late && (nodes[node] || !heal.last)) continue;
@@ -62,10 +63,10 @@ Finding judge_replicas(const ReplicaLog& log) {
     }
     if (const auto time = log.converged(heal)) times.push_back(*time);
   }
-  if (const auto other = log.dissenter())
-    return replicas_apart(
-        "diverged", log.heals.back().calm_until,
-        fmt::format("n1 and {} received all updates, but their final states differ", replica_name(*other)));
+  if (const auto pair = log.dissenters())
+    return replicas_apart("diverged", log.heals.back().calm_until,
+                          fmt::format("{} and {} received all updates, but their final states differ",
+                                      replica_name(pair->first), replica_name(pair->second)));
   return replicas_converged(log, std::move(times));
 }
 
