@@ -42,10 +42,12 @@ const char* obstacle_to_control(const CampaignOptions& options) {
 Result<HistoryTable> play_control(CampaignOptions options, Plan plan, const std::filesystem::path& run,
                                   Observer& observer, std::function<void()> keep_alive) {
   if (const char* obstacle = obstacle_to_control(options)) return Error{ErrorCode::kUnsupported, obstacle};
-  observer.note(NoteKind::kSetup,
-                fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
-                            "without faults. --no-control skips this",
-                            plan.control.value().length.seconds()));
+  observer.note(
+      NoteKind::kSetup,
+      fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
+                  "{}. --no-control skips this",
+                  plan.control.value().length.seconds(),
+                  plan.fault_events.empty() ? "without faults" : "with a kill in place of the damage"));
   options.plan = std::move(plan);
   options.plan_given.clear();
   options.store = run / report::file_names::kControl;

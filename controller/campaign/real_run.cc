@@ -36,6 +36,7 @@
 #include "controller/store/machine.h"
 #include "controller/systems/holders.h"
 #include "controller/verdict/commands/control.h"
+#include "controller/verdict/damaged_nodes.h"
 #include "controller/verdict/rules.h"
 #include "os/clocks.h"
 #include "os/files.h"
@@ -386,6 +387,21 @@ class Campaign {
     return line;
   }
 
+  /// The same for an outage after damaged files.
+  std::optional<Op> control_damage(const report::ReportInput& input, const verdict::Decision& decision) {
+    if (decision.verdict == report::RunVerdict::kInvalid) return std::nullopt;
+    const auto keep_alive = [&] { recorder_->progress(summary_.progress, os::monotonic_now()); };
+    const std::optional<Op> line =
+        verdict::control_damage({options_.plan, input.history, input.info}, [&](Plan plan) {
+          return play_control(options_, std::move(plan), run_.path(), observer_, keep_alive);
+        });
+    if (!line) return std::nullopt;
+    report::remove_live(run_.path());
+    recorder_->append({&*line, 1});
+    observer_.checking(recorder_->events());
+    return line;
+  }
+
   Result<RunResult> judge() {
     if (const std::string reach = reach_.text(components_of(options_.plan, summary_.application));
         !reach.empty() && !options_.is_brief)
@@ -419,7 +435,9 @@ class Campaign {
         return concluded.error();
     }
     verdict::Decision decision = decide_run(&options_.plan, input);
-    if (const std::optional<Op> line = control(input, decision)) {
+    std::optional<Op> line = control(input, decision);
+    if (!line) line = control_damage(input, decision);
+    if (line) {
       Status added = recorder_->failure() ? Status(*recorder_->failure()) : input.history.add(*line);
       if (added.ok() && masks_.any()) added = history->add(*line);
       if (!added.ok()) return added.error();

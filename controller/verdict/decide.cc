@@ -5,6 +5,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/verdict/assertions.h"
 #include "controller/verdict/commands/control.h"
+#include "controller/verdict/damaged_nodes.h"
 #include "controller/verdict/rounds.h"
 
 #include <algorithm>
@@ -110,6 +111,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
     judge_platform_ends(*facts, decision);
   }
   if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
+  if (facts) judge_damage(*facts, decision);
   decision.agreement = check_agreement(summary, decision.findings);
   if (auto live = live_finding(summary, decision.findings)) decision.findings.push_back(*std::move(live));
   if (evidence.broken_invariant)
