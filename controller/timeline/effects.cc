@@ -101,6 +101,15 @@ std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration
   return std::nullopt;
 }
 
+std::optional<std::string> small_share_words(const FaultRecord& fault) {
+  const std::uint64_t dropped = total_of(fault, "system_packets").value_or(0);
+  const std::uint64_t received = total_of(fault, "received_packets").value_or(0);
+  if (dropped == 0 || dropped * 10 >= received) return std::nullopt;
+  return fmt::format("{:.1f}% of the {} packets that reached its nodes",
+                     std::max(0.1, 100.0 * static_cast<double>(dropped) / static_cast<double>(received)),
+                     count_words(received));
+}
+
 bool was_forced_to_stop(const FaultRecord& fault) {
   return std::ranges::any_of(totals_of(fault), [](const auto& node) {
     return counter_in(node.second, "obeyed") == std::uint64_t{0};
@@ -121,12 +130,13 @@ std::string describe_effect(const FaultRecord& fault) {
            (fault.is(FaultShape::kRequestRepeat)
                 ? ". A system that does not promise to recognise a repeated write may apply it twice"
                 : "");
+  const std::optional<std::string> share = small_share_words(fault);
   if (const auto packets = total_of(fault, "system_packets"))
-    return fmt::format("{} {} of the system's packets",
+    return fmt::format("{} {} of the system's packets{}",
                        fault.reject                ? "rejected"
                        : fault.traits().cuts_links ? "dropped"
                                                    : "affected",
-                       count_words(*packets));
+                       count_words(*packets), share ? ", only " + *share : "");
   if (const auto lost = total_of(fault, "lost_bytes"); lost && total_of(fault, "own_disk"))
     return power_effect(fault, *lost);
   if (const auto reads = total_of(fault, "reads"))

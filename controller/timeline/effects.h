@@ -20,6 +20,9 @@ namespace ordeal::report {
 
 /// Completes "the fault ...". None: it had an effect during the load, or nothing was counted.
 [[nodiscard]] std::optional<std::string> why_without_effect(const FaultRecord& fault, Duration load_end);
+/// "2.5% of the 400 packets that reached its nodes". None: it is not a partition that dropped less than a
+/// tenth of them.
+[[nodiscard]] std::optional<std::string> small_share_words(const FaultRecord& fault);
 [[nodiscard]] bool was_forced_to_stop(const FaultRecord& fault);
 
 /// A component, or the connection from one to another.

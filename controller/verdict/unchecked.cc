@@ -9,6 +9,9 @@
 #include "controller/run/parts.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/events.h"
+#include "controller/timeline/wording.h"
+#include "controller/verdict/damaged_nodes.h"
+#include "controller/verdict/rounds.h"
 #include "controller/verdict/rules.h"
 
 #include <fmt/format.h>
@@ -72,6 +75,39 @@ void add_spared_parts(const report::RunInfo& info, const std::vector<FaultRecord
     unchecked.push_back({"parts-spared", fmt::format("{}, which met no fault", fmt::join(spared, ", "))});
 }
 
+/// TCP backs off, so a partition that cuts all data may drop few packets too. But then requests tend to fail.
+void add_slight_partitions(const RoundFacts& facts, std::vector<Unchecked>& unchecked) {
+  std::string text;
+  for (const FaultRecord& fault : facts.faults) {
+    if (fault.cuts.empty() || !fault.began || is_idle_on_links(fault)) continue;
+    const std::optional<std::string> share = report::small_share_words(fault);
+    const auto [requests, served] = served_during(facts, fault);
+    if (!share || served < requests) return;
+    if (text.empty())
+      text = fmt::format(
+          "traffic between the nodes that goes through Unix sockets, published ports or a proxy, if there is "
+          "any. No request failed during a partition, and that at {} dropped only {}",
+          report::moment_words(fault.asked), *share);
+  }
+  if (!text.empty()) unchecked.push_back({"little-traffic-cut", std::move(text)});
+}
+
+/// Nobody counts failed allocations, so only an exit or a failed request shows one.
+void add_unfelt_memory(const RoundFacts& facts, std::vector<Unchecked>& unchecked) {
+  bool had_limit = false;
+  for (const FaultRecord& fault : facts.faults) {
+    if (fault.traits().kind != FaultKind::kMemory || !fault.began) continue;
+    const auto [requests, served] = served_during(facts, fault);
+    if (report::total_of(fault, "died") != 0U || served < requests) return;
+    had_limit = true;
+  }
+  if (had_limit)
+    unchecked.push_back(
+        {"fault-without-effect",
+         "allocations that fail, because no node exited and no request failed while memory was "
+         "limited. The heap may not have had to grow"});
+}
+
 }  // namespace
 
 std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& history,
@@ -107,13 +143,11 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
          fmt::format("longer faults. The longest was {} {}, which lasted {:.1f} s", longest_fault.kind,
                      describe_targets(longest_fault, plan.nodes), longest.seconds())});
   add_unchanged_leader(plan, info.leaders, longest, unchecked);
-  if (const auto damage = std::ranges::find(faults, true, &report::FaultRecord::lasting);
-      damage != faults.end()) {
-    unchecked.push_back(
-        {"recovery-time", fmt::format("the time to recover from {:.1f} s on, because a node with "
-                                      "damaged files may refuse to serve",
-                                      damage->asked.seconds())});
-  }
+  const RoundFacts facts{plan, history, info};
+  if (system_kind(plan).has_client_programs && !plan.system.independent_nodes && !uses_locks(plan))
+    add_slight_partitions(facts, unchecked);
+  add_unfelt_memory(facts, unchecked);
+  name_damaged_nodes(facts, unchecked);
   const auto is_kill = [](const auto& fault) { return fault.traits().kind == FaultKind::kKill; };
   const auto loses_unsynced = [](const auto& fault) { return fault.traits().loses_unsynced; };
   const std::vector<NodeId> entries = entry_nodes(plan);

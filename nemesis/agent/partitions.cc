@@ -1,11 +1,14 @@
 #include "nemesis/agent/partitions.h"
 
 #include "os/clocks.h"
+#include "os/files.h"
 
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <sstream>
+#include <utility>
 
 namespace ordeal::agent {
 namespace {
@@ -17,6 +20,21 @@ constexpr std::string_view kRules = "rules";  ///< of an undo note
 MonotonicTime guarded_until(const std::vector<DropRule>& drops, bool kernel_expiry) {
   const auto [first, last] = std::ranges::minmax_element(drops, {}, &DropRule::deadline);
   return kernel_expiry ? last->deadline : first->deadline;
+}
+
+/// By all interfaces but the loopback, also those that a filter then dropped. Only grows.
+std::uint64_t count_received_packets() {
+  const Result<std::string> table = os::read_file("/proc/net/dev");
+  std::istringstream lines(table.ok() ? *table : "");
+  std::uint64_t sum = 0;
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream fields(line);
+    std::string name;
+    std::uint64_t bytes = 0;
+    std::uint64_t packets = 0;
+    if (fields >> name >> bytes >> packets && name != "lo:") sum += packets;
+  }
+  return sum;
 }
 
 }  // namespace
@@ -38,6 +56,9 @@ boost::json::object Partitions::read(std::string_view, JsonObject& body) const {
 Status Partitions::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   const std::vector<DropRule> drops = drop_rules(faults);
   wanted_ = faults;
+  const std::map<std::string, std::uint64_t> known = std::exchange(received_before_, {});
+  for (const WantedFault& fault : faults)
+    received_before_[fault.id] = known.contains(fault.id) ? known.at(fault.id) : count_received_packets();
   if (!drops.empty()) {
     const UndoNote note{std::string(kRules), guarded_until(drops, filter_.kernel_expiry())};
     if (Status guarded = guard(note); !guarded) return guarded;
@@ -70,8 +91,12 @@ Result<std::map<std::string, FaultSeen>> Partitions::observe() {
     for (const auto& [link, counts] : observed->dropped_of_system) {
       for (const auto& [family, count] : counts) of_system += link.first == partition.id ? count : 0;
     }
-    seen[partition.id] = {filter_.check(*observed, partition.id, drops),
-                          {{"dropped", std::move(dropped)}, {"system_packets", of_system}}};
+    const std::uint64_t received = count_received_packets();
+    seen[partition.id] = {
+        filter_.check(*observed, partition.id, drops),
+        {{"dropped", std::move(dropped)},
+         {"system_packets", of_system},
+         {"received_packets", received - std::min(received, received_before_.at(partition.id))}}};
   }
   return seen;
 }

@@ -36,7 +36,8 @@ class Partitions : public Mechanism {
   std::set<NodeId> others_;
   Status possible_;
   Metrics& metrics_;
-  std::vector<WantedFault> wanted_;  ///< since the last set()
+  std::vector<WantedFault> wanted_;                       ///< since the last set()
+  std::map<std::string, std::uint64_t> received_before_;  ///< the node's packets when each of those began
   /// What the kernel holds; none: not known, and to be written at the next occasion.
   std::optional<std::vector<DropRule>> in_force_ = std::vector<DropRule>{};
 };

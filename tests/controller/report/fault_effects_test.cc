@@ -112,6 +112,30 @@ TEST(FaultEffects, APowerLossMayTakeNothingButMustReachTheData) {
                                     HasSubstr("could not discard the unsynced writes to wal on n2"))));
 }
 
+TEST(FaultEffects, APowerLossThatReachedOnlyLogsTestedNothing) {
+  const Plan plan = parse_plan("version: 1\nsystem: toy\nfaults: {random: {kinds: [power]}}", "plan").value();
+  Value::Map counters{{"written_files", 1}, {"outside", Value::List{"/srv/notes"}}};
+  RunSummary named;
+  verdict::judge_faults(plan, /*has_peer_traffic=*/false, {fault_with_totals("power", counters)}, named);
+  EXPECT_THAT(named.vacuous, IsEmpty());
+  EXPECT_THAT(named.unchecked, ElementsAre(FieldsAre("durability", HasSubstr("/srv/notes, which n2 wrote"))));
+  counters["only_logs"] = 1;
+  // By the second loss, the kernel has written the log by itself.
+  EXPECT_THAT(verdict::missing_effects(
+                  {fault_with_totals("power", counters), fault_with_totals("power", {{"written_files", 1}})},
+                  {.data_files = true}),
+              ElementsAre(FieldsAre("no-data-files", HasSubstr("no power loss reached /srv/notes"))));
+}
+
+TEST(FaultEffects, APartitionSaysItsShareOfTheTrafficIfThatIsSmall) {
+  const auto effect = [](int dropped) {
+    return describe_effect(
+        fault_with_totals("partition", {{"system_packets", dropped}, {"received_packets", 400}}));
+  };
+  EXPECT_THAT(effect(10), HasSubstr("only 2.5% of the 400 packets that reached its nodes"));
+  EXPECT_EQ(effect(40), "dropped 40 of the system's packets");
+}
+
 TEST(FaultEffects, ARandomTornLossThatKeptWritesNeedsAWholeLossBesideIt) {
   const FaultRecord whole = fault_with_totals("power", {{"own_disk", 1}, {"written_files", 1}});
   FaultRecord torn = fault_with_totals("power", {{"written_files", 1}, {"kept_file", "mapped"}});

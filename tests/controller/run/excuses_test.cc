@@ -93,6 +93,33 @@ TEST(Excuses, TheStartOfASilentNodeExplainsOnlyALossThatCameWithItsStop) {
   EXPECT_FALSE(waits_for_start(seconds(11)));
 }
 
+TEST(Excuses, APartitionThatNobodyNoticedSaysHowLittleItDropped) {
+  const auto unchecked = [](std::uint32_t refusals) {
+    ExternalRun run;
+    run.add(1, 3, {"partition", "isolate-one", "n1"});
+    run.script.refuse_of_1000 = refusals;
+    run.plan.client.retry = false;
+    const Value::Map counters{{"system_packets", 10}, {"received_packets", 400}};
+    run.script.measured = Value::Map{{"totals", Value::Map{{"n1", counters}}}};
+    return verdict::unchecked_by_plan(run.plan, run.play().history, {});
+  };
+  const auto says_share = Contains(FieldsAre("little-traffic-cut", HasSubstr("2.5% of the 400 packets")));
+  EXPECT_THAT(unchecked(0), says_share);
+  EXPECT_THAT(unchecked(500), ::testing::Not(says_share));
+}
+
+TEST(Excuses, AMemoryLimitThatNobodyNoticedIsListed) {
+  const auto unchecked = [](int died) {
+    ExternalRun run;
+    run.add(1, 3, {"memory", "", "n1"});
+    run.script.measured = Value::Map{{"totals", Value::Map{{"n1", Value::Map{{"died", died}}}}}};
+    return verdict::unchecked_by_plan(run.plan, run.play().history, {});
+  };
+  const auto is_listed = Contains(FieldsAre("fault-without-effect", HasSubstr("allocations that fail")));
+  EXPECT_THAT(unchecked(0), is_listed);
+  EXPECT_THAT(unchecked(1), ::testing::Not(is_listed));
+}
+
 TEST(Excuses, TheEndsOfACutConnectionAreNotSaidToHaveMetNoFault) {
   ExternalRun run;
   run.add(1, 1, {"partition", "", "n1", {}, "cache:6379"});
