@@ -47,8 +47,9 @@ Result<HistoryTable> play_control(CampaignOptions options, Plan plan, const std:
       length == Duration()
           ? "control: restarting a fresh copy in the same way, without faults. --no-control skips this"
           : fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
-                        "without faults. --no-control skips this",
-                        length.seconds()));
+                        "{}. --no-control skips this",
+                        length.seconds(),
+                        plan.fault_events.empty() ? "without faults" : "with a kill in place of the damage"));
   options.plan = std::move(plan);
   options.plan_given.clear();
   options.store = run / report::file_names::kControl;

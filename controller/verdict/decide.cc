@@ -5,6 +5,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/verdict/assertions.h"
 #include "controller/verdict/commands/control.h"
+#include "controller/verdict/damaged_nodes.h"
 #include "controller/verdict/rounds.h"
 
 #include <algorithm>
@@ -125,6 +126,7 @@ class Judge {
       judge_platform_ends(*facts_, decision_);
     }
     if (evidence_.stored) keep_stored(*evidence_.stored, evidence_.info, history_, decision_);
+    if (facts_) judge_damage(*facts_, decision_);
     decision_.agreement = check_agreement(summary_, decision_.findings);
     if (auto live = live_finding(summary_, decision_.findings))
       decision_.findings.push_back(*std::move(live));
