@@ -11,6 +11,7 @@
 #include <array>
 #include <charconv>
 #include <csignal>
+#include <filesystem>
 #include <fstream>
 #include <string_view>
 
@@ -72,6 +73,12 @@ std::optional<ReplicaEnd> find_replica_end(NodeId node, const std::string& pid_f
       incarnation,
       {node, memory ? "signal 9 (SIGKILL), when the machine was out of memory" : "signal 9 (SIGKILL)", "",
        true}};
+}
+
+std::int64_t count_restarts(const std::string& pid_file) {
+  std::error_code absent;
+  const std::uintmax_t size = std::filesystem::file_size(supervisor::restarts_file(pid_file), absent);
+  return absent ? 0 : static_cast<std::int64_t>(size);
 }
 
 void kill_replica(const std::string& pid_file) {

@@ -25,6 +25,9 @@ struct ReplicaEnd {
                                                          const std::string& log, std::uint64_t memory_kills,
                                                          std::uint64_t told = 0);
 
+/// How often `node.restart` has started a process of the supervisor with this pid file again.
+[[nodiscard]] std::int64_t count_restarts(const std::string& pid_file);
+
 /// Kills the replica that the pid file names, if one runs. Its supervisor then ends what it has started.
 void kill_replica(const std::string& pid_file);
 

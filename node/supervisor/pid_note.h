@@ -49,6 +49,11 @@ struct ProgramEnd {
   return pid_file + ".stopping";
 }
 
+/// It grows by one byte whenever `node.restart` starts a process again, over all incarnations.
+[[nodiscard]] inline std::string restarts_file(const std::string& pid_file) {
+  return pid_file + ".restarts";
+}
+
 /// Begins with kEndRecord.
 [[nodiscard]] std::string print_end_record(const ProgramEnd& end);
 

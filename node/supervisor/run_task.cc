@@ -268,7 +268,10 @@ class Runner {
           stderr, "\n%srestarted after exit code %d%s\n", kLogPrefix, code,
           print_end_record({.exit_code = code, .restarted = true, .out_of_memory = out_of_memory}).c_str());
     } else {
-      std::fprintf(stderr, "%s exited with exit code %d, and is started again\n", running.name.c_str(), code);
+      std::fprintf(stderr, "%s%s%s exited with exit code %d, and is started again%s\n",
+                   running.log.empty() ? "\n" : "", kLogPrefix, running.name.c_str(), code,
+                   print_end_record({.exit_code = code, .restarted = true}).c_str());
+      std::ofstream(restarts_file(pid_file_), std::ios::app) << '\n';
     }
     // Ignored: it starts again in any case.
     if (code != 0) static_cast<void>(ask_for_io_uring(pid_file_));

@@ -248,6 +248,15 @@ Status DockerCluster::wait_until_started() {
   return wait_until_healthy(wanted, options_.start_timeout, [this] { return check_alive(); });
 }
 
+std::map<NodeId, std::int64_t> DockerCluster::restarts() {
+  std::map<NodeId, std::int64_t> counts;
+  for (const Member& member : members_) {
+    if (const std::int64_t count = count_restarts(member.site.pid_file); count > 0)
+      counts[member.site.self.node] = count;
+  }
+  return counts;
+}
+
 std::vector<Cluster::Death> DockerCluster::deaths() {
   std::vector<Death> found;
   for (const auto& [member, part, exit_code] : take_ended()) {

@@ -8,6 +8,8 @@
 #include "controller/env/docker/engine.h"
 #include "controller/env/docker/leftovers.h"
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,6 +28,7 @@ class DockerCluster : public Cluster {
   [[nodiscard]] const std::vector<Endpoint>& endpoints() const override { return endpoints_; }
   [[nodiscard]] const std::string& token() const override { return token_; }
   [[nodiscard]] std::vector<Death> deaths() override;
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override;
   [[nodiscard]] std::vector<std::string> logs() const override;
   std::vector<std::string> stop() override;
 

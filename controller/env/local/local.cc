@@ -318,6 +318,15 @@ Status LocalCluster::wait_until_started() {
   return wait_until_healthy(wanted, options_.start_timeout, [this] { return find_dead(); });
 }
 
+std::map<NodeId, std::int64_t> LocalCluster::restarts() {
+  std::map<NodeId, std::int64_t> counts;
+  for (const Member& member : members_) {
+    if (const std::int64_t count = count_restarts(member.site.pid_file); count > 0)
+      counts[member.site.self.node] = count;
+  }
+  return counts;
+}
+
 std::vector<Cluster::Death> LocalCluster::deaths() {
   std::vector<Death> found;
   for (Member& member : members_) {

@@ -9,6 +9,8 @@
 #include "os/loop_disk.h"
 #include "os/process.h"
 
+#include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -36,6 +38,7 @@ class LocalCluster : public Cluster {
   std::vector<std::string> save_data(const std::string& folder, std::uint64_t bytes_max) override;
   [[nodiscard]] std::vector<std::string> remove_data() override;
   [[nodiscard]] std::vector<Death> deaths() override;
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
   std::vector<std::string> stop() override;
 

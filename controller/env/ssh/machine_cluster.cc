@@ -51,6 +51,8 @@ class MachineCluster final : public Cluster {
   // NOLINTNEXTLINE(bugprone-exception-escape): a Result is read only as what it holds
   ~MachineCluster() override { stop(); }
 
+  [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override { return restarts_; }
+
   Status set_up(const Settings& settings, const std::vector<Machine>& machines) {
     Status done = place_nodes(machines);
     if (done.ok()) done = open_sessions(settings, machines);
@@ -309,8 +311,9 @@ class MachineCluster final : public Cluster {
 
   /// The supervisor's pid file is out of reach, but its log says the same.
   void note_replica_end(const Member& member, const std::string& line) {
-    std::optional<NodeDeath> death =
-        replica_death(member.node, read_end_record(line), log_of(member, keeper::kNode));
+    const std::optional<supervisor::ProgramEnd> end = read_end_record(line);
+    if (end && end->restarted) ++restarts_[member.node];
+    std::optional<NodeDeath> death = replica_death(member.node, end, log_of(member, keeper::kNode));
     if (!death) return;
     if (death->how.starts_with(os::exit_code_text(options_.system.bad_settings_exit_code)))
       rejected_settings_ = true;
@@ -336,7 +339,8 @@ class MachineCluster final : public Cluster {
   std::vector<Endpoint> endpoints_;
   std::set<std::uint16_t> ssh_ports_;
   std::vector<Member> members_;
-  std::vector<Death> deaths_;  ///< not told yet
+  std::map<NodeId, std::int64_t> restarts_;  ///< as of the last call of deaths()
+  std::vector<Death> deaths_;                ///< not told yet
   std::set<std::string> logs_;
   std::vector<std::string> notes_;
   std::vector<std::string> problems_;

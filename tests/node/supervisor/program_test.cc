@@ -123,6 +123,14 @@ TEST_F(SupervisedSystem, AnExitWithZeroIsToldFromAStopThatWasAskedFor) {
   EXPECT_THAT(text("pid"), HasSubstr("signal 15"));
 }
 
+TEST_F(SupervisedSystem, RestartsAreCountedWhateverTheExitCode) {
+  Program& program = start(R"({"folder": "DIR", "processes": [{"name": "one", "restart": [0, 3], "command":
+    ["sh", "-c", "test -e a || exec touch a; test -e b || { touch b; exit 3; }; echo up; exec sleep 1000"]}]})");
+  ASSERT_TRUE(program.wait_for_text("up\n", seconds(30)));
+  EXPECT_TRUE(program.wait_for_text(R"("exit_code":3,"finished":false,"restarted":true)", seconds(30)));
+  EXPECT_EQ(text("pid.restarts").size(), 2U);
+}
+
 TEST_F(SupervisedSystem, AServerBehindALauncherIsAskedToStopAndItsCrashIsNoted) {
   const std::string server =
       directory_.write("server", "trap 'kill -ABRT $$' TERM; echo up > up; while :; do sleep 0.05; done");

@@ -325,6 +325,14 @@ TEST_F(Cluster3, NoticesAReplicaThatEndedByItself) {
   });
 }
 
+TEST_F(Cluster3, TellsTheRestartsThatASupervisorHasCounted) {
+  with_cluster([this](LocalCluster& cluster) {
+    EXPECT_THAT(cluster.restarts(), IsEmpty());
+    std::ofstream(directory_.path() + "/data/n2/pid.json.restarts") << "\n\n\n";
+    EXPECT_THAT(cluster.restarts(), testing::ElementsAre(testing::Pair(kN2, 3)));
+  });
+}
+
 TEST_F(Cluster3, NoticesAReplicaThatSomebodyKilled) {
   with_cluster([](LocalCluster& cluster) {
     Operator op(cluster);
