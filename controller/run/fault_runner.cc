@@ -343,8 +343,7 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
                                   : output.steps.push_back(kNoteInjected + fault.text);
   for (const NodeId node :
        fault.value.contains("restart") ? std::vector<NodeId>() : nodes_concerned(fault.spec)) {
-    const SpecTraits traits = traits_of(fault.spec);
-    struck_[node] = struck_[node] || traits.kills() || traits.kind == FaultKind::kDisk;
+    struck_[node] |= traits_of(fault.spec).kills() || std::holds_alternative<DiskFault>(fault.spec);
   }
   for (const NodeId node : nodes_flipped(fault.spec)) {
     flipped_.push_back(node);
