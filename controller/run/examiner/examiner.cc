@@ -85,9 +85,6 @@ void Examiner::count(const Op& invoke, const Op& completion, MonotonicTime sent,
   if (completion.attempt > 1U) first_attempt.type = OpType::kInfo;
   baseline_.completed(invoke, first_attempt, of_load && !(completion.attempt > 1U && is_answer(completion)));
   share_.completed(invoke, first_attempt, sent, now);
-  if (completion.type == OpType::kOk && kind_of(invoke) != kind_of(workload_.probe()) &&
-      sent > faults_.shaken_since(completion.node))
-    faults_.served_change(completion.node);
 }
 
 void Examiner::recorded(const Op& event) {
