@@ -54,7 +54,8 @@ int signal_of(int status) {
 
 /// The addresses at which a stopped thread continues after its signal handlers. The kernel has saved them on
 /// the stack. A handler blocks more signals than its frame saved, which tells that frame from a stale one.
-/// So one that blocks none, with SA_NODEFER, is missed.
+/// One with SA_NODEFER may block none, so every frame counts in a thread without a signal stack. A stale one
+/// then only prevents the patch.
 std::vector<std::uint64_t> interrupted_addresses([[maybe_unused]] pid_t thread,
                                                  [[maybe_unused]] std::uint64_t stack) {
   std::vector<std::uint64_t> addresses;
@@ -67,7 +68,6 @@ std::vector<std::uint64_t> interrupted_addresses([[maybe_unused]] pid_t thread,
   constexpr std::uint16_t kUserCodeSegment = 0x33;
   std::uint64_t blocked = 0;
   call_ptrace(PTRACE_GETSIGMASK, thread, sizeof blocked, reinterpret_cast<std::uintptr_t>(&blocked));
-  if (blocked == 0) return addresses;
   const os::Fd memory(open(fmt::format("/proc/{}/mem", thread).c_str(), O_RDONLY | O_CLOEXEC));
   std::vector<std::uint64_t> words(kHandlerStackMax / kWord);
   const ssize_t size =
@@ -78,7 +78,7 @@ std::vector<std::uint64_t> interrupted_addresses([[maybe_unused]] pid_t thread,
     const std::uint64_t signal_stack = words[frame + kSignalStack];
     if (stack < signal_stack && signal_stack <= stack + frame * kWord) continue;
     if (static_cast<std::uint16_t>(words[frame + kRegisters + REG_CSGSFS]) == kUserCodeSegment &&
-        (blocked & ~words[frame + kMask]) != 0)
+        ((blocked & ~words[frame + kMask]) != 0 || signal_stack == 0))
       addresses.push_back(words[frame + kRegisters + REG_RIP]);
   }
 #endif
