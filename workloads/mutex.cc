@@ -18,11 +18,22 @@ std::optional<Op> MutexWorkload::next(Rng& rng, ProcessId process) {
 void MutexWorkload::completed(const Op& invoke, const Op& completion) {
   const Hold hold{invoke.key, invoke.value};
   const bool acquires = invoke.f == "acquire";
+  if (acquires) follow_doubts(hold, completion);
   if (completion.type == OpType::kOk) {
+    if (!acquires) doubts_[hold.key].owners.erase(hold.owner);
     if (acquires) held_.insert_or_assign(invoke.process, hold);
   } else if (completion.type == OpType::kInfo || (!acquires && completion.error != "mismatch")) {
     orphans_.push_back(hold);
   }
+}
+
+void MutexWorkload::follow_doubts(const Hold& hold, const Op& completion) {
+  Doubts& doubts = doubts_[hold.key];
+  if (completion.type == OpType::kInfo) doubts.owners.insert(hold.owner);
+  if (completion.type == OpType::kOk) doubts.refusals = 0;
+  if (completion.error != "mismatch" || doubts.owners.empty() || ++doubts.refusals < doubts.patience) return;
+  doubts.patience *= 2;
+  for (const Value& owner : doubts.owners) orphans_.push_back({hold.key, owner});
 }
 
 std::vector<std::unique_ptr<Checker>> MutexWorkload::checkers() const {

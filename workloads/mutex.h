@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 
 namespace ordeal {
 
@@ -40,12 +41,22 @@ class MutexWorkload : public Workload {
     Value key;
     Value owner;
   };
+  /// An acquire of unknown outcome may arrive after its release. So such owners release the lock once more
+  /// whenever it has been refused for unusually long.
+  struct Doubts {
+    std::set<Value> owners;
+    std::uint64_t refusals = 0;   ///< since the last grant
+    std::uint64_t patience = 16;  ///< doubles each time, so that mere contention causes few releases
+  };
+
+  void follow_doubts(const Hold& hold, const Op& completion);
 
   const Options options_;
   std::map<ProcessId, Hold> held_;
   /// These may still be held, by a process that is gone or whose release was refused. Any client releases
   /// them, or a lock without a lease would never be granted again.
   std::deque<Hold> orphans_;
+  std::map<Value, Doubts> doubts_;  ///< by the lock
   std::int64_t last_owner_ = 0;
 };
 
