@@ -100,6 +100,7 @@ constexpr std::array kRows = {
     Row{"too-few-served", {"outage", ""}},
     Row{"kind-not-recovered", {"partial recovery", ""}},
     Row{"node-not-recovered", {"partial recovery", ""}},
+    Row{"lock-not-recovered", {"partial recovery", ""}},
     Row{"setup-not-recovered", {"partial recovery", ""}},
     Row{"read-not-recovered", {"partial recovery", ""}},
     Row{"work-not-recovered", {"stalled work", ""}},

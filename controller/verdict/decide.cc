@@ -108,6 +108,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
     judge_changes(*facts, decision);
     judge_placement(*facts, decision);
     judge_platform_ends(*facts, decision);
+    if (evidence.real) judge_locks(*facts, decision);
   }
   if (evidence.stored) keep_stored(*evidence.stored, evidence.info, history, decision);
   decision.agreement = check_agreement(summary, decision.findings);

@@ -26,6 +26,10 @@ inline constexpr std::string_view kSharesChecker = "served";
 /// Judges the examiner's share probes, and expect.served.
 void judge_shares(const RoundFacts& facts, Decision& decision);
 
+// locks.cc
+/// A lock of the workload `mutex` must be granted again once nobody can hold it.
+void judge_locks(const RoundFacts& facts, Decision& decision);
+
 // planned_changes.cc
 /// A planned change must end, and that of a rolling Deployment must lose no request.
 void judge_changes(const RoundFacts& facts, Decision& decision);
