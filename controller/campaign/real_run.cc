@@ -361,6 +361,7 @@ class Campaign {
         observer_.note(NoteKind::kSetup, "note: " + note);
       return env::may_lose_power(options_.plan) ? env::make_data_durable(cluster) : Status();
     };
+    hooks.may_listen = may_listen_;
     hooks.watches_calls = lists_file_calls();
     hooks.lists_sends = options_.lists_sends;
     hooks.mask_path = path_mask();

@@ -15,7 +15,7 @@ ordeal_library(env_core
           driver/file_call_watch.cc driver/listener_effects.cc wire/file_call_wire.cc local/local.cc private_folders.cc
           wire/agent_wire.cc wire/line_channel.cc wire/node_wire.cc wire/own_address.cc wire/reach.cc wire/transport.cc
   DEPS ordeal::common ordeal::os ordeal::faults ordeal::run ordeal::shim
-  PRIVATE_DEPS ordeal::formats ordeal::os_file_calls ordeal::os_json CURL::libcurl Boost::json Threads::Threads ordeal_libarchive)
+  PRIVATE_DEPS ordeal::formats ordeal::os_file_calls ordeal::os_json ordeal::supervisor CURL::libcurl Boost::json Threads::Threads ordeal_libarchive)
 
 ordeal_library(env_docker
   HEADERS docker/agent_container.h docker/attached.h docker/cluster.h docker/container_runtime.h docker/containers.h

@@ -3,12 +3,14 @@
 // turns SIGSEGV and SIGBUS into an exit code. Go's runtime catches them, prints them, and exits as after any
 // panic.
 
+#include "node/supervisor/crash_trace.h"
+
 #include <cstdint>
 #include <string>
 
 namespace ordeal::env {
 
-inline constexpr int kGoPanicExitCode = 2;
+using supervisor::kGoPanicExitCode;
 
 /// `log` is the path of the node's log. It is read only for kGoPanicExitCode.
 [[nodiscard]] bool exit_shows_bad_access(std::int64_t exit_code, const std::string& log);

@@ -1,6 +1,8 @@
 #include "controller/env/replica_end.h"
 
+#include "common/text_parts.h"
 #include "controller/env/bad_access.h"
+#include "node/supervisor/crash_trace.h"
 #include "os/files.h"
 #include "os/json.h"
 #include "os/process.h"
@@ -11,6 +13,7 @@
 #include <array>
 #include <charconv>
 #include <csignal>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <string_view>
@@ -19,6 +22,10 @@ namespace ordeal::env {
 namespace {
 
 namespace json = boost::json;
+
+constexpr std::size_t kWordsBytesMax = 300;
+/// From here on, an exit code only repeats the signal, as that of a shell or the JVM does.
+constexpr int kSignalExitCodes = 128;
 
 /// Signals by which people, shells and the kernel end a process that is well. A built-in node obeys them with
 /// exit code 0. Where a program does that by itself, its supervisor adds kUnasked.
@@ -45,11 +52,39 @@ int noted_exit_code(std::string_view how) {
   return code;
 }
 
+/// A supervisor that was asked to stop ends by SIGTERM. Its log says how the programs answered, and has their
+/// output unless they have logs of their own.
+void read_stop(const std::string& log, NodeDeath& death) {
+  const NodeDeath orderly = death;
+  std::optional<supervisor::CrashTrace> trace;
+  std::ifstream stream(log);
+  for (std::string line; std::getline(stream, line);) {
+    const bool begins_stop = is_supervisor_line(line) && line.ends_with(supervisor::kStopLine);
+    if (begins_stop || line.find(supervisor::kExitedUnexpectedly) != std::string::npos) death = orderly;
+    if (begins_stop) trace.emplace();
+    if (read_end_record(line)) trace.reset();
+    if (trace) trace->read(line);
+    const std::size_t at = line.find(supervisor::kStoppedWith);
+    if (!trace || !death.outside || !is_supervisor_line(line) || at == std::string::npos) continue;
+    const int code = to_number<int>(line.substr(at + std::strlen(supervisor::kStoppedWith))).value_or(0);
+    const std::string message = trace->message_for(code);
+    if (!message.empty()) {
+      death = {death.node, os::exit_code_text(code), message.substr(0, kWordsBytesMax), /*outside=*/false,
+               exit_shows_bad_access(code, log)};
+    } else if (code < kSignalExitCodes) {
+      death.words = line.substr(std::strlen(supervisor::kLogPrefix)).substr(0, kWordsBytesMax);
+    }
+  }
+}
+
 NodeDeath death_by(NodeId node, const std::string& how, const std::string& log) {
   const bool outside = is_from_outside(how);
   const auto is = [&](int signal) { return how == supervisor::kSignal + std::to_string(signal); };
-  return {node, with_name(how), outside ? "" : last_complaint(log), outside,
-          is(SIGSEGV) || is(SIGBUS) || exit_shows_bad_access(noted_exit_code(how), log)};
+  NodeDeath death{node, with_name(how), outside ? "" : last_complaint(log), outside,
+                  is(SIGSEGV) || is(SIGBUS) || exit_shows_bad_access(noted_exit_code(how), log)};
+  death.looks_orderly = how.ends_with(supervisor::kUnasked);
+  if (is(SIGTERM)) read_stop(log, death);
+  return death;
 }
 
 }  // namespace
@@ -139,7 +174,6 @@ std::string restart_loop_text(const std::map<NodeId, std::int64_t>& restarts,
 std::string last_complaint(const std::string& log) {
   constexpr std::array<std::string_view, 4> kMarks = {"check failed: ", "[critical] ", "[error] ",
                                                       "terminate called "};
-  constexpr std::size_t kSizeMax = 300;
   std::ifstream stream(log);
   std::string found;
   for (std::string line; std::getline(stream, line);) {
@@ -148,7 +182,7 @@ std::string last_complaint(const std::string& log) {
       if (at != std::string::npos) found = line.substr(mark.front() == '[' ? at + mark.size() : at);
     }
   }
-  return found.substr(0, kSizeMax);
+  return found.substr(0, kWordsBytesMax);
 }
 
 }  // namespace ordeal::env

@@ -430,6 +430,7 @@ void FaultRunner::end(FaultId id, MonotonicTime now) {
     }
   }
   release(it->second.spec, now);
+  last_end_ = now;
   if (it->second.due.random) schedule_->random_ended(now - schedule_start_);
   active_.erase(it);
 }

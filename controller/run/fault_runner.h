@@ -71,9 +71,8 @@ class FaultRunner {
   [[nodiscard]] const std::map<NodeId, bool>& struck() const { return struck_; }
   /// The nodes of an external system whose writes a fault has failed or cut short.
   [[nodiscard]] const std::set<NodeId>& failed_writers() const { return failed_writers_; }
-  /// When the disk fault was healed of which the node may still exit. None: it has got over that.
+  /// When the disk fault was healed of which the node may still exit. None: its process has met none.
   [[nodiscard]] std::optional<MonotonicTime> shaken_since(NodeId node) const;
-  void served_change(NodeId node) { shaken_.erase(node); }
 
   /// Everything that is due now. `cluster.down` is filled in here.
   void run_due(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
@@ -116,6 +115,9 @@ class FaultRunner {
   [[nodiscard]] bool quiet() const { return active_.empty() && waiting_.empty(); }
   /// The same, except that a fault may be waiting for its target.
   [[nodiscard]] bool none_active() const { return active_.empty(); }
+  [[nodiscard]] bool was_active_since(MonotonicTime since) const {
+    return !none_active() || last_end_ >= since;
+  }
   /// Asks for everything to be healed, a few times if need be. Requires: it was not called before.
   void heal_all(MonotonicTime now, RunOutput& output);
   /// Whether the probes saw everything healed; none as long as that is open.
@@ -227,6 +229,7 @@ class FaultRunner {
   EnvironmentRequestId last_request_;
   FaultId last_fault_;
   NodeId last_transfer_;
+  std::optional<MonotonicTime> last_end_;  ///< of any fault
   int heals_ = 0;
   EnvironmentRequestId heal_request_;           ///< of the last try
   std::optional<MonotonicTime> heal_deadline_;  ///< of the open request, or when to try again

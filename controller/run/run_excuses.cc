@@ -12,59 +12,95 @@
 
 namespace ordeal {
 
-/// Kills that the plan asked for are told by their fault.
-void RunLoop::State::on(const NodeDeath& death) {
-  if (faults.has_restarted_cold()) return faults.crashed(death.node);
-  if (!death.cause.empty()) return record_platform_end(death);
-  const bool is_lost = death.outside && death.node == troubled;
-  // The news may come only after the heal.
-  const bool was_stopped = faults.take_untold_end(death.node, now.monotonic - death.lead);
-  if (death.outside && !is_lost &&
-      (faults.may_have_killed(death.node) || (was_stopped && death.lead > Duration())))
-    return;
-  const bool is_damaged = faults.has_damaged(death.node) || stopped_nodes.contains(death.node);
-  if (!death.outside && is_damaged && !death.bad_access) return stop_at_damage(death);
+/// `was_stopped`: a fault has stopped the node lately, and no earlier news has told of that.
+RunLoop::State::Exit RunLoop::State::judge_exit(const NodeDeath& death, bool was_stopped) const {
+  const NodeId node = death.node;
+  if (faults.has_restarted_cold()) return Exit::kAfterTheChecks;
+  if (!death.cause.empty()) return Exit::kByPlatform;
+  if (death.outside) {
+    // The news may come only after the heal.
+    const bool is_planned = faults.may_have_killed(node) || (was_stopped && death.lead > Duration());
+    return is_planned && node != troubled ? Exit::kAskedFor : Exit::kFromOutside;
+  }
+  const bool is_damaged = faults.has_damaged(node) || stopped_nodes.contains(node);
+  if (is_damaged && !death.bad_access) return Exit::kAtDamage;
   // A program that is refused memory may use the null pointer, but no error of a disk leads to that.
   const bool is_explained = !death.bad_access || faults.is_short_of_memory(death.node);
-  if (!death.outside && !is_damaged && is_explained && faults.may_have_broken(death.node)) {
-    broken_nodes.insert(death.node);
-    record_excused_exit(death);
-    return faults.broke(death);
+  if (!is_damaged && is_explained && faults.may_have_broken(node)) return Exit::kDuringFault;
+  // An orderly stop after an error takes its time. A driver may have moved to another node meanwhile, so the
+  // answers to clients do not show that this one has got over the error.
+  const std::optional<MonotonicTime> healed = faults.shaken_since(node);
+  if (!death.bad_access && !death.has_synced_again && healed &&
+      now.monotonic <= *healed + plan.expect_recovery)
+    return Exit::kAfterDiskFault;
+  if (faults.may_be_dying(node, now.monotonic)) return Exit::kAfterMemoryFault;
+  if (!death.side_effect.empty()) return Exit::kSideEffect;
+  // Nobody sees a signal that a program handles. Only a fault nearby is a likelier cause.
+  if (death.looks_orderly && !faults.was_active_since(now.monotonic - plan.expect_recovery))
+    return Exit::kPerhapsFromOutside;
+  return Exit::kCrash;
+}
+
+void RunLoop::State::on(const NodeDeath& death) {
+  const bool was_stopped =
+      death.cause.empty() && faults.take_untold_end(death.node, now.monotonic - death.lead);
+  switch (const Exit exit = judge_exit(death, was_stopped)) {
+    case Exit::kAskedFor:
+      if (!death.words.empty())
+        output->notes.push_back(fmt::format("{}: {}", node_name(death.node), death.words));
+      return;
+    case Exit::kAfterTheChecks:
+      return faults.crashed(death.node);
+    case Exit::kByPlatform:
+      return record_platform_end(death);
+    case Exit::kAtDamage:
+      return stop_at_damage(death);
+    case Exit::kDuringFault:
+      broken_nodes.insert(death.node);
+      record_excused_exit(death);
+      return faults.broke(death);
+    case Exit::kAfterDiskFault:
+      record_excused_exit(death);
+      if (faults.may_have_killed(death.node)) return;  // That heal starts it.
+      return faults.restart({death.node}, FaultRunner::Restart::kAfterLateExit, now.monotonic, *output);
+    default:
+      return record_unexcused_exit(death, exit);
   }
-  if (!death.outside && !death.bad_access && may_exit_late(death.node)) {
-    record_excused_exit(death);
-    if (faults.may_have_killed(death.node)) return;  // That heal starts it.
-    return faults.restart({death.node}, FaultRunner::Restart::kAfterLateExit, now.monotonic, *output);
-  }
-  const bool is_late = !death.outside && faults.may_be_dying(death.node, now.monotonic);
-  const bool is_crash = !death.outside && !is_late;
+}
+
+void RunLoop::State::record_unexcused_exit(const NodeDeath& death, Exit exit) {
+  const bool is_crash = exit == Exit::kCrash;
   if (!death.outside) faults.crashed(death.node);
   record_exit(is_crash ? "crash" : "killed", death);
-  std::string what = fmt::format("{} {} with {}", node_name(death.node),
-                                 death.outside ? "was killed from outside" : "crashed", death.how);
+  const bool may_be_innocent = exit == Exit::kSideEffect || exit == Exit::kPerhapsFromOutside;
+  const char* verb = death.outside ? "was killed from outside" : may_be_innocent ? "exited" : "crashed";
+  const std::string what = fmt::format("{} {} with {}", node_name(death.node), verb, death.how);
+  output->notes.push_back(what);
   had_crash = had_crash || is_crash;
   // The crash decides the verdict, so the examiner need not wait for this node in each of its last steps.
   if (is_crash && recovery_start && examiner.is_in_charge())
     examiner.nodes().excuse(death.node, EntryNodes::Absence::kMayStayAway);
-  if (death.outside) tally.blame("killed-from-outside", what);
-  if (is_late) tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
-  output->notes.push_back(std::move(what));
+  if (is_crash && death.looks_orderly)
+    output->notes.emplace_back(
+        "Ordeal cannot see whether another program sent it SIGTERM. Its log may say so");
+  if (exit == Exit::kFromOutside) tally.blame("killed-from-outside", what);
+  if (exit == Exit::kPerhapsFromOutside)
+    tally.blame("killed-from-outside",
+                what +
+                    ", and no fault was near. Another program may have sent it SIGTERM. If it ends on "
+                    "purpose, list the code under node.restart");
+  if (exit == Exit::kAfterMemoryFault)
+    tally.blame("died-after-fault", what + " just after a memory fault, which may be the cause");
+  if (exit == Exit::kSideEffect) tally.blame("environment-failed", what + ". " + death.side_effect);
   // No later round could recover.
+  const bool is_lost = death.outside && death.node == troubled;
   if (is_lost && random_rounds && !std::exchange(has_lost_node, true)) {
     output->notes.push_back(
         fmt::format("the run ends, because {} cannot be started again", node_name(death.node)));
     hurried = true;
   }
-}
-
-/// An orderly stop after an error takes its time. A node without requests cannot show that it has got over
-/// it.
-bool RunLoop::State::may_exit_late(NodeId node) {
-  const std::optional<MonotonicTime> healed = faults.shaken_since(node);
-  if (!healed) return false;
-  return now.monotonic <= *healed + (examiner.nodes().at(node).served
-                                         ? plan.expect_recovery
-                                         : std::min(plan.expect_recovery, seconds(5)));
+  // No heal starts this node again, and its outage must not count against the system.
+  if (may_be_innocent) has_lost_node = hurried = true;
 }
 
 void RunLoop::State::record_exit(std::string_view f, const NodeDeath& death) {

@@ -61,7 +61,10 @@ struct NodeDeath {
   bool bad_access = false;  ///< SIGSEGV or SIGBUS, by which no program ends on purpose
   /// Not empty: the platform ended the container, and starts it again. kLivenessCause or kMemoryCause.
   std::string cause = {};
-  Duration lead = {};  ///< what ended it may have happened this much earlier
+  Duration lead = {};             ///< what ended it may have happened this much earlier
+  bool looks_orderly = false;     ///< exit code 0, with which it would also answer another program's SIGTERM
+  bool has_synced_again = false;  ///< its agent saw it go on working with its disk after the last disk fault
+  std::string side_effect = {};   ///< not empty: how Ordeal's own listener may have caused it
 };
 /// What the platform and the agents say of an application. It answers a CheckupRequest.
 struct Checkup {

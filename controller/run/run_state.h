@@ -49,7 +49,24 @@ struct RunLoop::State {
   void on(const Interrupt&);
 
   void note_stall(Duration length);
-  [[nodiscard]] bool may_exit_late(NodeId node);
+
+  // Exits: run_excuses.cc.
+  enum class Exit : std::uint8_t {
+    kAskedFor,        ///< a fault has stopped the node
+    kAfterTheChecks,  ///< during the examiner's cold reads
+    kByPlatform,
+    kAtDamage,
+    kDuringFault,
+    kAfterDiskFault,
+    // These four make the run vacuous.
+    kFromOutside,
+    kPerhapsFromOutside,
+    kAfterMemoryFault,
+    kSideEffect,
+    kCrash,
+  };
+  [[nodiscard]] Exit judge_exit(const NodeDeath& death, bool was_stopped) const;
+  void record_unexcused_exit(const NodeDeath& death, Exit exit);
   void record_exit(std::string_view f, const NodeDeath& death);
   void record_excused_exit(const NodeDeath& death);
   void record_platform_end(const NodeDeath& death);

@@ -8,7 +8,7 @@ ordeal_library(agent
           remotes/look_up.h remotes/remote_chains.h remotes/remote_cuts.h remotes/remote_rules.h
           trace/tracee.h trace/tracer.h trace/tracer_process.h trace/vdso.h
           target_faults.h trace/holder.h
-          calls/call_faults.h calls/call_points.h calls/data_root.h calls/file_call.h calls/listener.h calls/old_bytes.h
+          calls/call_faults.h calls/call_points.h calls/data_root.h calls/exit_evidence.h calls/file_call.h calls/listener.h calls/old_bytes.h
           calls/unsynced_changes.h calls/unsynced_file.h calls/unsynced_names.h calls/sends.h
           messages/conversations.h messages/message_engine.h messages/message_faults.h
           messages/message_rule.h messages/protocols.h messages/segment.h messages/statements.h
@@ -21,7 +21,7 @@ ordeal_library(agent
           remotes/look_up.cc remotes/remote_chains.cc remotes/remote_cuts.cc remotes/remote_rules.cc
           trace/tracee.cc trace/tracer.cc trace/tracer_process.cc trace/vdso.cc
           target_faults.cc trace/holder.cc
-          calls/call_faults.cc calls/call_points.cc calls/data_root.cc calls/file_call.cc calls/listener.cc calls/old_bytes.cc
+          calls/call_faults.cc calls/call_points.cc calls/data_root.cc calls/exit_evidence.cc calls/file_call.cc calls/listener.cc calls/old_bytes.cc
           calls/unsynced_changes.cc calls/unsynced_file.cc calls/unsynced_names.cc calls/sends.cc
           messages/conversations.cc messages/message_engine.cc messages/message_faults.cc
           messages/message_rule.cc messages/protocols.cc messages/segment.cc messages/statements.cc

@@ -1,7 +1,7 @@
 # What ordeal-node --supervised and ordeal-supervisor share. Standard library and system calls alone.
 ordeal_library(supervisor
-  HEADERS children.h file_calls.h pid_note.h supervise.h
-  SOURCES children.cc file_calls.cc pid_note.cc supervise.cc
+  HEADERS children.h crash_trace.h file_calls.h pid_note.h supervise.h
+  SOURCES children.cc crash_trace.cc file_calls.cc pid_note.cc supervise.cc
   PRIVATE_DEPS ordeal::os_file_calls)
 
 # The controller reads these lines too. Each program brings its own Boost.JSON.

@@ -3,6 +3,7 @@
 #include "node/supervisor/assertion_relay.h"
 #include "node/supervisor/children.h"
 #include "node/supervisor/container.h"
+#include "node/supervisor/crash_trace.h"
 #include "node/supervisor/file_calls.h"
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/spawn.h"
@@ -40,7 +41,7 @@ constexpr timespec kRestartDelay{0, 200'000'000};
 bool names_crash(std::string_view line) {
   return line.starts_with("panic: ") || line.starts_with("fatal error: ") ||
          std::ranges::any_of(std::array{"Assertion `", "Assertion '", "Assertion failed",
-                                        "Check failed: ", "' panicked at ", "SUMMARY: "},
+                                        "Check failed: ", " panicked at ", "SUMMARY: "},
                              [&](const char* words) { return line.find(words) != std::string_view::npos; });
 }
 
@@ -238,8 +239,10 @@ class Runner {
       if (listed && restart(*it, status)) continue;
       // A launcher may have left the server itself behind. Other such processes end in many ways.
       const bool orphan_crashed = !is_step && !task_.is_container && WIFSIGNALED(status) && is_crash(status);
+      const Running ended = listed ? *it : Running{"a child process", gone, ""};
       if (!ended_ && (asked_to_stop_ ? crashed_while_stopping(status) : listed || orphan_crashed))
-        note_unexpected(listed ? *it : Running{"a child process", gone, ""}, status);
+        note_unexpected(ended, status);
+      if (!ended_ && asked_to_stop_ && !is_step) note_exit_at_stop(ended.name, status);
       if (listed) processes_.erase(it);
     }
   }
@@ -252,6 +255,19 @@ class Runner {
     if (!aborted || !task_.is_container) return is_crash(status);
     std::fprintf(stderr, "a process aborted after it was asked to stop, which does not count as a crash\n");
     return false;
+  }
+
+  /// The server may be the child of a launcher, so its trace may be in any of the logs.
+  void note_exit_at_stop(const std::string& name, int status) {
+    if (!WIFEXITED(status) || WEXITSTATUS(status) == 0) return;
+    for (const Running& asked : asked_) {
+      std::ifstream stream(asked.log);
+      stream.seekg(asked.log_start);
+      CrashTrace trace;
+      for (std::string line; std::getline(stream, line);) trace.read(line);
+      if (!trace.message_for(WEXITSTATUS(status)).empty()) return note_unexpected(asked, status);
+    }
+    std::fprintf(stderr, "\n%s%s%s%d\n", kLogPrefix, name.c_str(), kStoppedWith, WEXITSTATUS(status));
   }
 
   bool restart(Running& running, int status) {
@@ -283,7 +299,7 @@ class Runner {
 
   void note_unexpected(const Running& running, int status) {
     ended_ = status;
-    std::fprintf(stderr, "%s exited unexpectedly with %s %d\n", running.name.c_str(),
+    std::fprintf(stderr, "%s%s%s %d\n", running.name.c_str(), kExitedUnexpectedly,
                  WIFSIGNALED(status) ? "signal" : "exit code",
                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     repeat_go_signal(running.log, running.log_start);
@@ -298,6 +314,9 @@ class Runner {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(task_.stop_seconds);
     // Nothing tells us of an orphan whose parent was not our child.
     const timespec look_again{0, 100'000'000};
+    asked_ = processes_;
+    for (Running& running : asked_) running.log_start = end_of_log(running.log);
+    std::fprintf(stderr, "\n%s%s\n", kLogPrefix, kStopLine);
     std::set<pid_t> asked;
     while (std::chrono::steady_clock::now() < deadline) {
       const std::vector<pid_t> children = list_to_stop();
@@ -337,6 +356,7 @@ class Runner {
   const std::string& pid_file_;
   std::optional<User> user_;
   std::vector<Running> processes_;
+  std::vector<Running> asked_;  ///< to stop. Their `log_start` is where the output after the signal begins
   pid_t step_ = 0;
   int step_status_ = 0;
   bool asked_to_stop_ = false;

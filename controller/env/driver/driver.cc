@@ -208,12 +208,8 @@ void Driver::look_around() {
 void Driver::tell_deaths() {
   for (Cluster::Death& death : cluster_.deaths()) {
     if (finished_) return;
-    if (auto excuse = death.replica ? blame_listener(cluster_, *death.replica) : std::nullopt) {
-      death.replica->outside = true;  // So the outage that follows is not the system's either.
-      step(Trouble{death.node, *std::move(excuse)});
-      end_without_clients();
-      if (finished_) return;
-    }
+    if (hooks_.may_listen && death.replica && !death.replica->outside && death.replica->cause.empty())
+      add_listener_evidence(cluster_, *death.replica);
     step(death.replica ? RunInput(*std::move(death.replica))
                        : RunInput(Trouble{death.node, std::move(death.reason)}));
     if (clients_.contains(death.node)) end_without_clients();

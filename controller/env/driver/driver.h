@@ -33,6 +33,7 @@ struct DriverHooks {
   /// Optional. Called before the first request of the load is sent, and may block. An error makes the run
   /// vacuous.
   std::function<Status()> before_load = {};
+  bool may_listen = false;     ///< the nodes' file calls pass through their agents
   bool watches_calls = false;  ///< the agents count and hold file calls
   bool lists_sends = false;    ///< and count sends too
   Async<Checkup> (*check_up)(Cluster&, Transport&, CheckupRequest) = nullptr;  ///< needed for applications

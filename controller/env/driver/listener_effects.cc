@@ -10,19 +10,17 @@
 namespace ordeal::env {
 namespace {
 
-/// In the order of the nodes.
-std::vector<HttpAnswer> ask_listeners(const Cluster& cluster, const char* method, const char* path) {
-  std::vector<HttpRequest> requests;
-  for (const Endpoint& node : cluster.endpoints())
-    requests.push_back(
-        {method, node.agent_url() + path, "", cluster.token(), node.agent_socket, seconds(10)});
-  return fetch_now(std::move(requests));
+HttpRequest to_agent_of(const Cluster& cluster, const Endpoint& node, const char* method, const char* path) {
+  return {method, node.agent_url() + path, "", cluster.token(), node.agent_socket, seconds(10)};
 }
 
 }  // namespace
 
 std::vector<std::string> end_node_starts(const Cluster& cluster) {
-  const std::vector<HttpAnswer> answers = ask_listeners(cluster, "POST", "/file-calls/started");
+  std::vector<HttpRequest> requests;
+  for (const Endpoint& node : cluster.endpoints())
+    requests.push_back(to_agent_of(cluster, node, "POST", "/file-calls/started"));
+  const std::vector<HttpAnswer> answers = fetch_now(std::move(requests));
   std::map<std::string, std::vector<std::string>> nodes;
   // Ignored: an agent that does not answer fails the run at its next lease.
   for (std::size_t i = 0; i < answers.size(); ++i)
@@ -39,21 +37,21 @@ std::vector<std::string> end_node_starts(const Cluster& cluster) {
   return notes;
 }
 
-std::optional<std::string> blame_listener(const Cluster& cluster, const NodeDeath& death) {
-  // The kernel restarts most interrupted calls, and does not say which. So the program must name the error.
-  const std::string words = ascii_lower(death.words);
-  if (words.find("interrupted system call") == std::string::npos &&
-      death.words.find("EINTR") == std::string::npos)
-    return std::nullopt;
-  const std::vector<HttpAnswer> answers = ask_listeners(cluster, "GET", "/file-calls");
-  const std::size_t place = death.node.value() - 1;
-  if (place >= answers.size() || os::count_at(os::read_json(answers[place].body), "/interrupted") == 0)
-    return std::nullopt;
-  return fmt::format(
-      "it ended with {} after EINTR. A signal interrupted a call that waited for Ordeal's listener of file "
-      "calls, which cannot happen on a local disk. Install the program's signal handlers with SA_RESTART, or "
-      "use faults that need no listener",
-      death.how);
+void add_listener_evidence(const Cluster& cluster, NodeDeath& death) {
+  const Endpoint& node = cluster.endpoints().at(death.node.value() - 1);
+  // Ignored: an agent that does not answer fails the run at its next lease.
+  const boost::json::value seen =
+      os::read_json(fetch_now({to_agent_of(cluster, node, "GET", "/file-calls")}).front().body);
+  death.has_synced_again = os::flag_at(seen, "/synced_again");
+  const bool names_error = ascii_lower(death.words).find("interrupted system call") != std::string::npos ||
+                           death.words.find("EINTR") != std::string::npos;
+  // Threads that die together also leave calls that nobody takes, so a bad access needs the program's word.
+  if (names_error ? os::count_at(seen, "/interrupted") > 0
+                  : os::flag_at(seen, "/just_interrupted") && !death.bad_access)
+    death.side_effect =
+        "A signal had interrupted a call that waited for Ordeal's listener of file calls. The call may have "
+        "failed with EINTR, which cannot happen on a local disk. Install the program's signal handlers with "
+        "SA_RESTART, or use faults that need no listener";
 }
 
 }  // namespace ordeal::env

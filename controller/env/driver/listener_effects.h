@@ -4,7 +4,6 @@
 
 #include "controller/env/cluster.h"
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +12,7 @@ namespace ordeal::env {
 /// Tells the agents that the nodes have started. Returns notes on the nodes that have asked for io_uring.
 [[nodiscard]] std::vector<std::string> end_node_starts(const Cluster& cluster);
 
-/// Why the listener, and not the system, may have caused this exit.
-[[nodiscard]] std::optional<std::string> blame_listener(const Cluster& cluster, const NodeDeath& death);
+/// Adds what the node's listener saw before this exit, including whether it may have caused it.
+void add_listener_evidence(const Cluster& cluster, NodeDeath& death);
 
 }  // namespace ordeal::env

@@ -160,8 +160,7 @@ void FileCallListener::accept_replica() {
   calls_ = std::move(answer->descriptor);
   ioctl(calls_.get(), kSetListenerFlags, 1UL);  // Ignored: an older kernel is only slower.
   listening_ = Status();
-  last_call_.reset();
-  interrupted_ = 0;
+  evidence_.node_started();
   points_.node_started();
   changes_.node_started();
 }
@@ -178,14 +177,13 @@ void FileCallListener::take_call() {
   seccomp_notif seen{};
   // It fails if the caller was interrupted or has died. Otherwise only SIGKILL frees it before the answer.
   if (ioctl(calls_.get(), SECCOMP_IOCTL_NOTIF_RECV, &seen) != 0) return;
-  interrupted_ += seen.id - last_call_.value_or(seen.id - 1) - 1;  // Linux numbers them in order.
-  last_call_ = seen.id;
+  const MonotonicTime now = os::monotonic_now();
+  evidence_.count_call(seen.id, now);
   if (seen.data.nr == SYS_io_uring_setup) {
     if (ring_ == Ring::kUnused) ring_ = has_started_ ? Ring::kAllowed : Ring::kRefused;
     if (ring_ == Ring::kRefused) return os::answer_file_call(calls_.get(), seen.id, -EPERM);
   }
   FileCall call = read_file_call(seen, data_, root_, links_);
-  const MonotonicTime now = os::monotonic_now();
   if (const std::string_view name = call.name(); !name.empty()) {
     const FilePoint point =
         points_.pass(name, call.path, load_start_ ? std::optional(now - *load_start_) : std::nullopt);
@@ -248,6 +246,7 @@ void FileCallListener::finish(FileCall call, const CallFate& fate) {
   if ((call.name() == "sync" || call.kind == FileCallKind::kSyncAll) && has_sent_unsynced())
     return waiting_.push_back(
         {std::move(call), Stage::kBehindSend, os::monotonic_now() + holds_.lease, 0, fate});
+  if (evidence_.awaits_syncs() && waits_for_disk(call)) evidence_.count_sync(call.path);
   changes_.before(call);
   if (fate.part == 0) return os::answer_file_call(calls, id);
   os::answer_file_call(calls, id, write_part(call, range_of_write(call), fate.part));
@@ -332,12 +331,15 @@ void FileCallListener::tell_held() {
 boost::json::object FileCallListener::counts() const {
   const std::scoped_lock lock(mutex_);
   boost::json::object counts = points_.counts();
-  counts["interrupted"] = interrupted_;
+  counts["interrupted"] = evidence_.interrupted();
+  counts["just_interrupted"] = evidence_.was_just_interrupted();
+  counts["synced_again"] = evidence_.has_synced_again();
   return counts;
 }
 
 void FileCallListener::set_faults(const std::vector<WantedFault>& faults, bool has_other_new) {
   const std::scoped_lock lock(mutex_);
+  evidence_.set_disk_fault(!faults.empty());
   if (!faults_.set(faults) && !has_other_new) return;
   release([](const Waiting& waiting) { return waiting.stage == Stage::kSent; });
   const MonotonicTime now = os::monotonic_now();

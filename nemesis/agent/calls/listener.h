@@ -9,6 +9,7 @@
 
 #include "nemesis/agent/calls/call_faults.h"
 #include "nemesis/agent/calls/call_points.h"
+#include "nemesis/agent/calls/exit_evidence.h"
 #include "nemesis/agent/calls/sends.h"
 #include "nemesis/agent/calls/unsynced_changes.h"
 
@@ -120,8 +121,7 @@ class FileCallListener {
   bool is_stopping_ = false;
   bool has_started_ = false;
   Ring ring_ = Ring::kUnused;
-  std::optional<std::uint64_t> last_call_;  ///< the kernel's number of it
-  std::uint64_t interrupted_ = 0;           ///< calls of the last replica that ended before they were taken
+  ExitEvidence evidence_;  ///< of the last replica
   Status possible_;
   Status listening_ = Error{ErrorCode::kUnsupported, "the node was started without the filter of file calls"};
   os::Fd greeted_;     ///< a new replica that has not answered yet, perhaps because it is paused

@@ -49,6 +49,7 @@ TEST_F(ReplicaEnds, AnExitThatNobodyAskedForIsACrash) {
       find(R"({"replica":0,"incarnation":1,"ended":1,"how":"exit code 0 without being asked to stop"})");
   ASSERT_TRUE(end.has_value());
   EXPECT_FALSE(end->death.outside);
+  EXPECT_TRUE(end->death.looks_orderly);
 }
 
 TEST_F(ReplicaEnds, SignalsOfPeopleAndOfTheKernelComeFromOutside) {
@@ -81,6 +82,23 @@ TEST_F(ReplicaEnds, ABadAccessShowsBehindAScriptAndInTheLastPanic) {
   EXPECT_FALSE(is_bad("2", nil + "panic: sync failed\n"));
   EXPECT_FALSE(is_bad("2", nil + end + "sync failed\n"));
   EXPECT_FALSE(is_bad("2", nil + end + "db exited unexpectedly with exit code 2\n" + end));
+}
+
+TEST_F(ReplicaEnds, ATraceInTheSharedOutputCountsOnlyAfterTheSignalOfThisStop) {
+  const auto stop = [&](const std::string& log) {
+    return find(R"({"replica":0,"incarnation":1,"ended":1,"how":"signal 15"})", log).value().death;
+  };
+  const std::string panic = "panic: closed\n\ngoroutine 1 [running]:\n";
+  const std::string asked = "ordeal-supervisor: asking the programs to stop\n";
+  const std::string answer = "ordeal-supervisor: web answered the signal to stop with exit code ";
+  const NodeDeath crash = stop(asked + panic + answer + "2\n");
+  EXPECT_FALSE(crash.outside);
+  EXPECT_EQ(crash.how, "exit code 2");
+  EXPECT_EQ(crash.words, "panic: closed");
+  EXPECT_TRUE(stop(asked + panic + answer + "1\n").outside);
+  const NodeDeath orderly = stop(asked + panic + answer + "2\n" + panic + asked + answer + "2\n");
+  EXPECT_TRUE(orderly.outside);
+  EXPECT_EQ(orderly.words, "web answered the signal to stop with exit code 2");
 }
 
 TEST(EndRecord, DecidesWhateverTheWordsSay) {

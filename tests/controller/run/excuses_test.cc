@@ -63,6 +63,44 @@ TEST(Excuses, ADiskFaultExplainsAnyOtherExit) {
   EXPECT_THAT(decide_exit("short-write", 11, {"pause", "", "n2"}).vacuous, IsEmpty());
 }
 
+/// n1 has a disk fault from 1 s to 2 s, and serves its clients all the time. The limit is 5 s.
+Ran play_exit(int at_ms, const NodeDeath& death) {
+  ExternalRun run;
+  run.plan.workload.write_weight = 1;
+  run.plan.expect_recovery = seconds(5);
+  run.add(1, 1, {"disk", "error", "n1"});
+  run.script.at_ms[at_ms] = {death};
+  return run.play();
+}
+
+bool is_crash(int at_ms, const NodeDeath& death) {
+  return count(play_exit(at_ms, death).history, "crash", OpType::kInvoke) > 0;
+}
+
+TEST(Excuses, ADiskFaultExcusesAnExitUntilTheNodeHasSyncedAgainOrTheLimitHasPassed) {
+  NodeDeath death{NodeId(1), "signal 6", ""};
+  EXPECT_FALSE(is_crash(6000, death));
+  EXPECT_TRUE(is_crash(12'000, death));
+  death.has_synced_again = true;
+  EXPECT_TRUE(is_crash(6000, death));
+}
+
+TEST(Excuses, AnExitWithZeroIsACrashOnlyNearAFault) {
+  const NodeDeath death{.node = NodeId(2), .how = "exit code 0", .words = "", .looks_orderly = true};
+  EXPECT_TRUE(is_crash(6000, death));
+  EXPECT_FALSE(is_crash(12'000, death));
+  EXPECT_THAT(play_exit(12'000, death).summary.vacuous,
+              Contains(FieldsAre("killed-from-outside", HasSubstr("SIGTERM"))));
+}
+
+TEST(Excuses, AnExitThatTheListenerMayHaveCausedIsNotACrash) {
+  const NodeDeath death{.node = NodeId(1), .how = "exit code 1", .words = "", .side_effect = "EINTR"};
+  const auto blames_listener = Contains(FieldsAre("environment-failed", HasSubstr("EINTR")));
+  EXPECT_FALSE(is_crash(12'000, death));
+  EXPECT_THAT(play_exit(12'000, death).summary.vacuous, blames_listener);
+  EXPECT_THAT(play_exit(6000, death).summary.vacuous, ::testing::Not(blames_listener));
+}
+
 TEST(Excuses, ConvergenceNeedsEveryReplicaThatIsNotPassive) {
   ExternalRun run;
   run.plan.workload.name = "crdt-counter";

@@ -38,5 +38,5 @@ ordeal_test(agent_links_test
   LABEL integration TIMEOUT 300 RUN_SERIAL)
 add_dependencies(agent_links_test ordeal-agent agent_dummy_node)
 
-ordeal_test(agent_calls_test SOURCES disk_model_test.cc unsynced_changes_test.cc DEPS ordeal::agent LABEL integration)
+ordeal_test(agent_calls_test SOURCES disk_model_test.cc exit_evidence_test.cc tracee_test.cc unsynced_changes_test.cc DEPS ordeal::agent LABEL integration)
 ordeal_test(agent_messages_test SOURCES conversations_test.cc statements_test.cc DEPS ordeal::agent)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <filesystem>
 #include <functional>
 #include <regex>
 #include <string>
@@ -125,7 +126,8 @@ TEST_F(SupervisedSystem, AnExitWithZeroIsToldFromAStopThatWasAskedFor) {
 
 TEST_F(SupervisedSystem, RestartsAreCountedWhateverTheExitCode) {
   Program& program = start(R"({"folder": "DIR", "processes": [{"name": "one", "restart": [0, 3], "command":
-    ["sh", "-c", "test -e a || exec touch a; test -e b || { touch b; exit 3; }; echo up; exec sleep 1000"]}]})");
+    ["sh", "-c",
+     "test -e a || exec touch a; test -e b || { touch b; exit 3; }; echo up; exec sleep 1000"]}]})");
   ASSERT_TRUE(program.wait_for_text("up\n", seconds(30)));
   EXPECT_TRUE(program.wait_for_text(R"("exit_code":3,"finished":false,"restarted":true)", seconds(30)));
   EXPECT_EQ(text("pid.restarts").size(), 2U);
@@ -140,6 +142,25 @@ TEST_F(SupervisedSystem, AServerBehindALauncherIsAskedToStopAndItsCrashIsNoted) 
   signal_replica(SIGTERM);
   ASSERT_TRUE(eventually([&] { return replica() == 0; }));
   EXPECT_THAT(text("pid"), HasSubstr("signal 6"));
+}
+
+TEST_F(SupervisedSystem, AStopIsACrashOnlyWithATraceAfterTheSignalAndItsExitCode) {
+  const std::string go = directory_.write("go", "panic: closed\n\ngoroutine 18 [running]:\nmain.main()\n");
+  const std::string rust = directory_.write("rust", "thread 'main' panicked at a.rs:1:2:\nclosed\n");
+  for (const auto& [answer, how] : {std::pair("cat " + go + "; exit 2", "exit code 2"),
+                                    {"cat " + rust + "; exit 101", "exit code 101"},
+                                    {"cat " + go + "; exit 1", "signal 15"},
+                                    {"echo fatal error: canceled; exit 2", "signal 15"},
+                                    {"exit 2", "signal 15"}}) {
+    std::filesystem::remove(path("up"));
+    start(R"({"folder": "DIR", "processes": [{"name": "one", "log": "DIR/one.log", "command": ["sh", "-c",
+      "cat go; trap ')" +
+          answer + R"(' TERM; echo up > up; while :; do sleep 0.05; done"]}]})");
+    ASSERT_TRUE(eventually([&] { return !text("up").empty() && replica() != 0; }));
+    signal_replica(SIGTERM);
+    ASSERT_TRUE(eventually([&] { return replica() == 0; }));
+    EXPECT_THAT(text("pid"), HasSubstr(how)) << answer;
+  }
 }
 
 TEST_F(SupervisedSystem, AContainerMayAbortWhileItStopsButNotFault) {

@@ -1,6 +1,6 @@
-# This store exits with 0 in the middle of the load.
-# expect: invalid
-# says: n1 crashed with exit code 0
+# This store exits with 0 in the middle of the load. Without a fault, that may answer another program's SIGTERM.
+# expect: vacuous
+# says: n1 exited with exit code 0
 # never says: from outside
 version: 1
 seed: 1

@@ -517,7 +517,8 @@ class ComposeCopy final : public Cluster {
     if (!end) return;
     if (end->restarted) ++member.restarts;
     if (end->restarted && !member.component->is_job) ++restarts_[node];
-    std::optional<NodeDeath> death = replica_death(node, end, "");
+    if (end->signal == SIGTERM) static_cast<void>(log_end(member));  // It may show a crash during the stop.
+    auto death = replica_death(node, end, end->signal == SIGTERM ? log_of(member, "node") : "");
     if (!death) return;
     if (end->finished && !member.is_entry && (!load_began_ || member.component->may_finish)) {
       member.stage = Stage::kFinished;
@@ -533,8 +534,7 @@ class ComposeCopy final : public Cluster {
     // The end of a killed program says nothing, and reading the log would delay the run.
     std::string reason = fmt::format("{} ended with {}", member.name, death->how);
     if (!death->outside) reason += "; " + log_end(member);
-    // Only now is the log in its file.
-    death->bad_access = death->bad_access || exit_shows_bad_access(end->exit_code, log_of(member, "node"));
+    death->bad_access |= exit_shows_bad_access(end->exit_code, log_of(member, "node"));  // It is fetched now.
     deaths_.push_back({node, std::move(reason), std::move(death)});
   }
 
