@@ -10,6 +10,7 @@
 #include "controller/systems/external/log_checker.h"
 #include "controller/systems/system_under_test.h"
 #include "controller/timeline/faults.h"
+#include "node/supervisor/crash_trace.h"
 
 #include <algorithm>
 #include <array>
@@ -103,6 +104,24 @@ std::set<NodeId> crashed_nodes(const HistoryTable& history) {
   return nodes;
 }
 
+/// The last new line of the node that crashed first. Null: none crashed, or it had been silent for a while.
+const LogLine* last_words_of_crash(const std::vector<LogLine>& lines, const HistoryTable& history) {
+  constexpr Duration kTimeToExit = seconds(2);
+  const std::vector<NodeEnd> ends = crashes(history);
+  if (ends.empty()) return nullptr;
+  const Duration crashed = history.time(ends.front().position);
+  const LogLine* last = nullptr;
+  for (const LogLine& line : lines) {
+    const bool is_recent =
+        line.at ? *line.at >= crashed - kTimeToExit && *line.at <= crashed + kLogDelay : line.is_late;
+    if (is_recent && line.quote.node == parse_node_name(ends.front().node) &&
+        line.quote.text.find(supervisor::kExitedUnexpectedly) == std::string::npos &&
+        (last == nullptr || std::pair(line.at, line.number) > std::pair(last->at, last->number)))
+      last = &line;
+  }
+  return last;
+}
+
 }  // namespace
 
 std::string line_shape(std::string_view line) {
@@ -193,10 +212,17 @@ std::vector<report::LogQuote> quote_logs(const std::filesystem::path& run, const
   const Duration end = history.empty() ? Duration() : history.time(history.size() - 1);
   const auto [from, to] =
       failed == rounds.end() ? std::pair(Duration(), end) : std::pair(failed->began, failed->ended);
+  const std::vector<LogLine> lines = unusual_log_lines(run, history, node_names, from, to + kLogDelay);
+  const LogLine* last = last_words_of_crash(lines, history);
   std::vector<report::LogQuote> quotes;
-  for (const LogLine& line : unusual_log_lines(run, history, node_names, from, to + kLogDelay)) {
-    if (line.alarm > 0 && quotes.size() < kQuotesMax) quotes.push_back(line.quote);
+  for (const LogLine& line : lines) {
+    if (line.alarm > 0 && &line != last) quotes.push_back(line.quote);
   }
+  // The last line of a stack trace says less than the panic above it.
+  const bool follows_trace = last != nullptr && lines.front().alarm == 2 && last->quote.text.ends_with(')');
+  if (last != nullptr && (!follows_trace || last->alarm > 0))
+    quotes.insert(quotes.begin() + (follows_trace && !quotes.empty() ? 1 : 0), last->quote);
+  quotes.resize(std::min(quotes.size(), kQuotesMax));
   return quotes;
 }
 

@@ -52,7 +52,7 @@ void rank_log_lines(std::vector<LogLine>& lines, const HistoryTable& history);
                                                      const std::vector<std::string>& node_names,
                                                      Duration from, Duration to);
 
-/// A few of those, from the first round that failed.
+/// A few of those, from the first round that failed. They include the last words before a crash.
 [[nodiscard]] std::vector<report::LogQuote> quote_logs(const std::filesystem::path& run,
                                                        const HistoryTable& history,
                                                        const std::vector<std::string>& node_names,

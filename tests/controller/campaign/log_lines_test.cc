@@ -32,6 +32,28 @@ TEST(LogLines, AnAlarmOfOneNodeIsQuotedOnce) {
   EXPECT_EQ(quotes.front().text, "EOFException at 12");
 }
 
+TEST(LogLines, TheLastWordsOfACrashComeBeforeEarlierWarnings) {
+  const auto first_quote = [](const std::string& end) {
+    const test::TemporaryDirectory run;
+    const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
+    std::filesystem::create_directories(logs);
+    std::ofstream log(logs / "node-web-1.log");
+    RoundLogs times(logs, {"web-1"});
+    for (const char* part : {"lock", "system", "schema", "data"})
+      log << "WARN: [" << part << "] Error: connect ECONNREFUSED\n";
+    log << end << "\napp exited unexpectedly with exit code 1" << std::endl;
+    times.note_sizes(seconds(5));
+    times.count_lines();
+    std::ofstream(logs.parent_path() / kLogLinesFile) << times.print_times();
+    Op crash = make_op(kNemesisProcess, "crash", {}, Value::Map{{"node", "n1"}, {"how", "exit code 1"}});
+    crash.time = seconds(5);
+    return quote_logs(run.path(), History{crash}, {"web-1"}).at(0).text;
+  };
+  EXPECT_EQ(first_quote("MaxRetriesPerRequestError: limit"), "MaxRetriesPerRequestError: limit");
+  EXPECT_EQ(first_quote("giving up"), "giving up");
+  EXPECT_EQ(first_quote("panic: closed\n\ngoroutine 1 [running]:\nmain.main()\n\ta.go:1"), "panic: closed");
+}
+
 TEST(LogLines, OfAPythonTracebackOnlyTheExceptionIsRead) {
   const test::TemporaryDirectory logs;
   std::ofstream(std::filesystem::path(logs.path()) / "node-worker-1.log")
