@@ -124,6 +124,7 @@ class Judge {
       judge_changes(*facts_, decision_);
       judge_placement(*facts_, decision_);
       judge_platform_ends(*facts_, decision_);
+      if (evidence_.real) judge_locks(*facts_, decision_);
     }
     if (evidence_.stored) keep_stored(*evidence_.stored, evidence_.info, history_, decision_);
     if (facts_) judge_damage(*facts_, decision_);

@@ -36,6 +36,11 @@ void judge_quiet_time(const RoundFacts& facts, Decision& decision);
 /// What `judge_quiet_time` needs to know of a control.
 [[nodiscard]] Value summarize_quiet_time(const HistoryTable& control);
 
+// locks.cc
+
+/// A lock of the workload `mutex` must be granted again once nobody can hold it.
+void judge_locks(const RoundFacts& facts, Decision& decision);
+
 // cold_losses.cc
 
 inline constexpr std::string_view kColdReadChecker = "cold-read";
