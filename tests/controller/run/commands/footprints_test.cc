@@ -154,7 +154,7 @@ TEST_F(FootprintsTest, AWriteThatNoCountCoversIsUnseenAndNotWrong) {
   begin();
   write();
   count("111", "11");
-  EXPECT_EQ(footprints_.count_unseen(Duration()), 1);
+  EXPECT_EQ(footprints_.count_unseen(Duration(), footprints_.checked()), 1);
   EXPECT_TRUE(footprints_.wrong().empty());
 }
 
