@@ -110,6 +110,7 @@ constexpr std::array kRows = {
     Row{"crashed", {"crash", ""}},
     Row{"broken-assertion", {"broken assertion", ""}},
     Row{"requests-dropped", {"dropped requests", ""}},
+    Row{"service-dead", {"dead Service", ""}},
     Row{"eviction-blocked", {"blocked eviction", ""}},
     Row{"change-stuck", {"stuck change", ""}},
     Row{"release-rejected", {"rejected release", ""}},

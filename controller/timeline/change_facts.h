@@ -71,6 +71,8 @@ struct ChangeFacts {
   std::int64_t sent_new = 0;     ///< and the later ones
   std::int64_t sent_kept = 0;
   std::vector<ServiceLoss> losses;
+  /// A sentence for each Service that answered before the change, and not within expect.recovery after it.
+  std::vector<std::string> silent = {};
   std::string why_unsent;   ///< why there was no such load, or why it broke off
   bool supervised = false;  ///< a program that was stopped was not process 1
   bool rejected = false;    ///< the API server called an object of the next release invalid
@@ -85,6 +87,7 @@ inline void json_fields(JsonFields& json, ChangeFacts& change) {
   json.field_if_set("sent_new", change.sent_new);
   json.field_if_set("sent_kept", change.sent_kept);
   json.field_if_set("losses", change.losses);
+  json.field_if_set("silent", change.silent);
   json.field_if_set("why_unsent", change.why_unsent);
   json.field_if_set("supervised", change.supervised);
   json.field_if_set("rejected", change.rejected);

@@ -84,6 +84,13 @@ upgrades() {
   accused 'the Job migrate-.* failed, and has not succeeded' "${lifecycle[@]}" --plan plan.yaml
 }
 
+# The requests during the change do not count, as they do not for a StatefulSet.
+dead_service() {
+  changes 'fault: upgrade, set: {version: 2, targetPort: 9090}'
+  sed -i 's/recovery: 30s/recovery: 10s, lossless: false/' plan.yaml
+  accused 'the Service web at .* served no new connection' "${lifecycle[@]}" --plan plan.yaml
+}
+
 # Neither a pod of a rollout nor a hook gets out, and the user's own release notices nothing.
 release_isolated() {
   install_release

@@ -68,6 +68,10 @@ std::string ChangeWords::absence() const {
                      milliseconds(change_.change->away_ms).seconds());
 }
 
+std::string ChangeWords::silence(const std::string& fact) const {
+  return fmt::format("after {}, {}", name_, terminal_text(fact, 400));
+}
+
 std::string ChangeWords::beginning(const ChangeLoss* first_loss) const {
   std::string text = fmt::format("it began at {:.1f}s", change_.asked.seconds());
   if (first_loss != nullptr)

@@ -1,7 +1,7 @@
 // A planned change must end. If it is to a Deployment with a rolling update and enough replicas, it must also
-// lose no request. The environment says how each change went in the `measured` of its heal (details.md).
-// `change_losses.h` finds the lost requests, `change_causes.h` their causes, and `change_words.h` has the
-// sentences.
+// lose no request. After any change, each Service must answer again. The environment says how each change
+// went in the `measured` of its heal (details.md). `change_losses.h` finds the lost requests,
+// `change_causes.h` their causes, and `change_words.h` has the sentences.
 
 #include "controller/run/commands/same_error.h"
 #include "controller/timeline/events.h"
@@ -54,6 +54,7 @@ class ChangeJudge {
     }
     if (record.away_ms > 0) totals_.absences.push_back(change.words.absence());
     judge_load(change);
+    judge_services(change);
   }
 
   void conclude() && {
@@ -91,6 +92,28 @@ class ChangeJudge {
     witness.summary = text;
     witness.stuck = {{first_line_of(fault), std::nullopt, change.words.beginning()}};
     add_explained(std::move(witness), {change.causes.facts_beside({}), {change.causes.of_end()}}, finding_);
+  }
+
+  /// Any workload may lose requests during its change, but its Service must answer again afterwards.
+  void judge_services(const JudgedChange& change) {
+    const FaultRecord& fault = change.fault;
+    const Duration end = end_of_change(change, facts_.history);
+    const Duration from = std::max(fault.asked, end - facts_.plan.expect_recovery);
+    for (const std::string& silence : change.causes.measured().silent) {
+      const std::string text = change.words.silence(silence);
+      if (losses_.meets_other_fault(fault, from, end)) {
+        decision_.vacuous.emplace_back("change-unfinished", text + ", but another fault was active");
+      } else if (stalls_.disturb(from, end) && silence.ends_with("(timeout)")) {
+        excuse(fault, text);
+      } else {
+        Witness witness;
+        witness.anomaly = "service-dead";
+        witness.summary = text;
+        witness.stuck = {{first_line_of(fault), std::nullopt, change.words.beginning()}};
+        add_hinted(std::move(witness), "a `targetPort` or a `selector` that no longer fits the pods",
+                   finding_);
+      }
+    }
   }
 
   /// Decides for which part of the change the requests count, if for any.

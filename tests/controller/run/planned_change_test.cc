@@ -230,6 +230,16 @@ TEST(PlannedChange, IsNotBlamedForWhatItsServiceLostBeforeItOrWhileTheCopyWasRes
   EXPECT_EQ(rollout.verdict(), "unchecked change-requests");
 }
 
+TEST(PlannedChange, OfAnyWorkloadMustLeaveItsServiceAnswering) {
+  Rollout rollout;
+  rollout.measured["lossless"] = false;
+  rollout.drops_at_ms.clear();
+  EXPECT_EQ(rollout.verdict(), "");
+  rollout.facts.silent = {"the Service web served no new connection for 20s (connection refused)"};
+  EXPECT_THAT(rollout.verdict(),
+              StartsWith("service-dead: after the rollout of web, the Service web served"));
+}
+
 TEST(PlannedChange, TellsErrorsApartAsTheOtherRulesDo) {
   const std::vector<std::tuple<const char*, const char*, bool>> cases = {
       {"error 123", "error 124", true},

@@ -110,6 +110,8 @@ class PlannedChange {
   Async<Status> remove_supervisors(std::vector<WorkloadName> workloads);
   /// Starts the load through the Services, and takes its baseline.
   Async<Nothing> begin_measuring();
+  /// Waits until each Service that served before the change does so again, and notes those that do not.
+  Async<Nothing> await_services();
   Async<Nothing> end_measuring();
   /// Gives the nodes their supervisors and their replicas back.
   Async<Status> restore_copy();

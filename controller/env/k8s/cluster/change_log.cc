@@ -44,6 +44,14 @@ void ChangeLog::take(const std::vector<ServiceRequest>& requests) {
     const bool is_baseline = !has_begun_ || ended_ms < facts_.from_ms;
     ++(is_baseline ? facts_.sent_before : request.kept ? facts_.sent_kept : facts_.sent_new);
     has_served_ = has_served_ || request.error.empty();
+    if (is_baseline && request.error.empty()) answers_.try_emplace(request.service);
+    if (const auto answers = answers_.find(request.service); answers != answers_.end() && !request.kept) {
+      if (request.error.empty()) {
+        answers->second.served = std::max(answers->second.served, request.sent);
+      } else {
+        answers->second.error = request.error;
+      }
+    }
     if (request.error.empty()) continue;
     const auto older =
         std::find_if(facts_.losses.rbegin(), facts_.losses.rend(),
@@ -59,6 +67,14 @@ void ChangeLog::take(const std::vector<ServiceRequest>& requests) {
           {since_asked(request.sent), ended_ms, 1, request.error, request.kept, request.cut});
     }
   }
+}
+
+std::map<std::size_t, std::string> ChangeLog::silent_since(MonotonicTime since) const {
+  std::map<std::size_t, std::string> silent;
+  for (const auto& [service, answers] : answers_) {
+    if (answers.served < since) silent[service] = answers.error;
+  }
+  return silent;
 }
 
 void ChangeLog::add(const char* kind, std::string text, MonotonicTime at) {

@@ -35,6 +35,10 @@ class ChangeLog {
   void end(const boost::json::value& warnings);
 
   [[nodiscard]] bool has_served() const { return has_served_; }
+  /// The Services that served a new connection before the change, and none from `since` on, with their last
+  /// errors. A kept connection may outlive what leads to it, so it shows nothing.
+  [[nodiscard]] std::map<std::size_t, std::string> silent_since(MonotonicTime since) const;
+  void add_silent(std::string text) { facts_.silent.push_back(std::move(text)); }
   [[nodiscard]] const ChangeFacts& facts() const { return facts_; }
 
  private:
@@ -42,6 +46,11 @@ class ChangeLog {
     Pod pod;  ///< when it was first seen to be deleted
     std::int64_t from_ms = 0;
     std::optional<std::int64_t> to_ms = {};
+  };
+  /// What new connections have met at a Service.
+  struct Answers {
+    MonotonicTime served;  ///< the latest request that was served began then
+    std::string error = "timeout";
   };
 
   [[nodiscard]] std::int64_t since_asked(MonotonicTime time) const { return (time - asked_).ms(); }
@@ -57,6 +66,7 @@ class ChangeLog {
   ChangeFacts facts_;
   bool has_begun_ = false;
   bool has_served_ = false;
+  std::map<std::size_t, Answers> answers_;  ///< of the Services that served before the change
   std::int64_t looked_ms_ = 0;
   std::set<std::string> ready_;        ///< the pods that were, by uid
   std::set<std::string> earlier_;      ///< those that were stopping before the change, by uid

@@ -6,6 +6,7 @@
 // So a copy that has both gets the real pods for the time of a change. The verdict does not count what
 // these further rollouts lose.
 
+#include "common/duration.h"
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/cluster/change.h"
 
@@ -63,8 +64,23 @@ Async<Nothing> PlannedChange::begin_measuring() {
   co_return Nothing();
 }
 
+Async<Nothing> PlannedChange::await_services() {
+  const ServiceLoad& load = release_.service_load();
+  const MonotonicTime since = os::monotonic_now();
+  const auto is_waiting = [&] {
+    return has_ended() && wants_load() && load.problem().empty() && !log_.silent_since(since).empty();
+  };
+  while (is_waiting() && os::monotonic_now() < since + load.recovery()) co_await api_.pause(milliseconds(50));
+  if (!is_waiting()) co_return Nothing();
+  for (const auto& [service, error] : log_.silent_since(since))
+    log_.add_silent(fmt::format("the Service {} served no new connection for {} ({})", load.name_of(service),
+                                print_duration(load.recovery()), error));
+  co_return Nothing();
+}
+
 Async<Nothing> PlannedChange::end_measuring() {
   const MonotonicTime end = os::monotonic_now();
+  co_await await_services();
   const ServiceLoad& load = release_.service_load();
   // A request to a pod that has gone may hang until its timeout.
   for (bool waits = std::exchange(wants_load_, false); waits; waits = load.is_draining() && !is_abandoned_)

@@ -27,9 +27,18 @@ constexpr Duration kLoadStartLimit = seconds(90);
 constexpr Duration kLoadConnectLimit = seconds(15);
 constexpr Duration kLoadSilenceMax = seconds(30);
 
-/// The arguments of `ordeal` for the clients.
+std::string service_words(const json::value& services, const std::string& address) {
+  for (const json::value& service : list_at(services, "/items")) {
+    if (address.starts_with(text_at(service, "/spec/clusterIP") + ":"))
+      return fmt::format("{} at {}", text_at(service, "/metadata/name"), address);
+  }
+  return address;
+}
+
+/// The arguments of `ordeal` for the clients. `names` gets those of their Services.
 Result<std::vector<std::string>> load_arguments(Api& api, const ClusterOptions& options,
-                                                const std::vector<std::string>& entries) {
+                                                const std::vector<std::string>& entries,
+                                                std::vector<std::string>& names) {
   const std::map<std::string, std::string>& given = options.system.request_options;
   const Result<std::uint64_t> port = parse_whole_number(given.contains("port") ? given.at("port") : "0");
   const Result<json::value> services = port.ok() ? api.get("services") : port.error();
@@ -42,7 +51,10 @@ Result<std::vector<std::string>> load_arguments(Api& api, const ClusterOptions& 
   if (addresses.empty()) return not_yet("no Service leads to the port of the entry");
   std::vector<std::string> words = {
       "http-system", "load", fmt::format("timeout_ms={}", options.plan->client.operation_timeout.ms())};
-  for (const std::string& address : addresses) words.push_back("to=" + address);
+  for (const std::string& address : addresses) {
+    words.push_back("to=" + address);
+    names.push_back(service_words(*services, address));
+  }
   for (const auto& [name, value] : given) words.push_back(fmt::format("{}={}", name, value));
   return words;
 }
@@ -85,7 +97,8 @@ os::Fd connect_to_load(const std::string& address) {
 
 void ServiceLoad::set_up(Api& api, const Settings& settings, const ClusterOptions& options,
                          const std::vector<std::string>& entries) {
-  Result<std::vector<std::string>> words = load_arguments(api, options, entries);
+  Result<std::vector<std::string>> words = load_arguments(api, options, entries, names_);
+  recovery_ = options.plan->expect_recovery;
   const Status started = !words.ok() ? words.error()
                          : api.access().in_pod
                              ? start_process(*std::move(words), options.log_directory + "/service-load.log")
@@ -139,6 +152,10 @@ Status ServiceLoad::start_pod(Api& api, const Settings& settings, std::vector<st
   });
 }
 
+std::string ServiceLoad::name_of(std::size_t service) const {
+  return service < names_.size() ? names_[service] : "of an entry";
+}
+
 void ServiceLoad::remove_pod(Api& api) const {
   static_cast<void>(api.remove("pods/" + run_).ok());  // Ignored: its program ends with its connection.
 }
@@ -171,7 +188,8 @@ void ServiceLoad::take_answer(const HttpAnswer& answer, bool went) {
   for (const json::value& each : list_at(said, "/requests"))
     ended_.push_back({*origin_ + milliseconds(number_at(each, "/sent_ms")),
                       *origin_ + milliseconds(number_at(each, "/ended_ms")), text_at(each, "/error"),
-                      flag_at(each, "/kept"), flag_at(each, "/cut")});
+                      flag_at(each, "/kept"), flag_at(each, "/cut"),
+                      static_cast<std::size_t>(number_at(each, "/to"))});
 }
 
 }  // namespace ordeal::env::k8s

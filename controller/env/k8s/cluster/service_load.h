@@ -21,6 +21,7 @@ struct ServiceRequest {
   std::string error;  ///< empty: it was served
   bool kept = false;  ///< as in ServiceLoss
   bool cut = false;
+  std::size_t service = 0;  ///< see ServiceLoad::name_of
 };
 
 class ServiceLoad {
@@ -41,6 +42,10 @@ class ServiceLoad {
   [[nodiscard]] bool is_draining() const { return problem_.empty() && !is_wanted_ && !is_idle_; }
   /// Completes "because ...". Empty: the clients work.
   [[nodiscard]] const std::string& problem() const { return problem_; }
+  /// Such as "web at 10.96.0.7:80".
+  [[nodiscard]] std::string name_of(std::size_t service) const;
+  /// How long a Service may take to answer again after a change.
+  [[nodiscard]] Duration recovery() const { return recovery_; }
 
  private:
   [[nodiscard]] Status start_process(std::vector<std::string> words, const std::string& log);
@@ -49,6 +54,8 @@ class ServiceLoad {
 
   const std::string run_;
   std::string problem_ = "the plan does not count them";
+  std::vector<std::string> names_;
+  Duration recovery_;
   std::optional<os::Process> process_;
   os::Fd socket_;
   Transport transport_;
