@@ -36,4 +36,4 @@ ordeal_library(command_client
           commands/place_names.cc commands/stated_places.cc commands/survey.cc
           commands/mongo_reader.cc commands/mysql_reader.cc commands/postgres_reader.cc commands/redis_reader.cc commands/sqlite_reader.cc
   DEPS ordeal::systems
-  PRIVATE_DEPS ordeal::formats ordeal::supervisor_assertion Boost::json)
+  PRIVATE_DEPS ordeal::formats ordeal::guesses ordeal::supervisor_assertion Boost::json)

@@ -1,6 +1,7 @@
 add_subdirectory(clients)
 add_subdirectory(plan)
 add_subdirectory(run)
+add_subdirectory(guesses)
 add_subdirectory(svg)
 add_subdirectory(verdict)
 add_subdirectory(sim)

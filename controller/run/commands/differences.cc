@@ -349,7 +349,10 @@ Value Differences::conclude(Duration since, Duration recovery) const {
   for (const Footprints::WrongWrite& each : footprints_.wrong()) wrong.insert(each.number);
   Value::List found;
   std::set<std::string> varying;
+  Value::List set_aside;
   for (const auto& [key, series] : series_) {
+    if (!series.is_stated && series.is_compared && !series.latest.empty() && are_all(series.latest, kNotNull))
+      set_aside.emplace_back(key.first + "." + key.second);
     if (series.odd.empty() || places_.at(key.first).counted < since) continue;
     std::map<std::string, std::vector<std::int64_t>> groups;
     for (const auto& [number, odd] : series.odd) {
@@ -375,9 +378,11 @@ Value Differences::conclude(Duration since, Duration recovery) const {
     }
   }
   // A stated count of zero shows in no other line, and the verdict must know that it was checked.
-  if (found.empty() && varying.empty() && statement_.find("footprint") == nullptr) return {};
+  if (found.empty() && varying.empty() && set_aside.empty() && statement_.find("footprint") == nullptr)
+    return {};
   return Value::Map{{"found", std::move(found)},
                     {"varying", Value::List(varying.begin(), varying.end())},
+                    {"set_aside", std::move(set_aside)},
                     {"statement", statement_}};
 }
 

@@ -38,7 +38,7 @@ class Differences {
   /// The writes that differ in the output of `read`.
   [[nodiscard]] std::vector<std::int64_t> marks_to_read() const;
   [[nodiscard]] bool is_soft(const std::string& place) const;
-  /// Returns the value of the line kDifferences, or nil if nothing differs or varies. It leaves out the
+  /// Returns the value of the line kDifferences, or nil if it has nothing to say. It leaves out the
   /// places that were not counted from `since` on. `recovery` is expect.recovery.
   [[nodiscard]] Value conclude(Duration since, Duration recovery) const;
 

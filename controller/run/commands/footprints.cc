@@ -398,6 +398,24 @@ std::int64_t Footprints::right_example() const {
   return n;
 }
 
+std::optional<std::int64_t> Footprints::count_changed(
+    const Counts& places, const Value& answer,
+    const std::function<bool(std::int64_t, std::int64_t)>& is_changed) const {
+  const Value& counted = answer.member("places");
+  if (std::ranges::any_of(places, [&](const auto& each) { return counted.find(each.first) == nullptr; }))
+    return std::nullopt;
+  Footprints later = *this;
+  later.add(make_op(kNemesisProcess, kMarkCount, {}, Value::Map{{"places", counted}}), 0);
+  std::int64_t changed = 0;
+  for (std::int64_t n = 1; n <= last_number(); ++n) {
+    const auto differs = [&](const auto& each) {
+      return is_changed(later.counts_of(n)[each.first], counts_of(n)[each.first]);
+    };
+    if (write(n).is_acknowledged && std::ranges::any_of(places, differs)) ++changed;
+  }
+  return changed;
+}
+
 std::vector<std::int64_t> Footprints::marks_to_read(Duration time) const {
   const auto right = right_.find(kReadPlace);
   std::vector<std::int64_t> marks;

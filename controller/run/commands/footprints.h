@@ -7,6 +7,7 @@
 #include "controller/run/commands/command_terms.h"
 
 #include <array>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -107,6 +108,11 @@ class Footprints {
   [[nodiscard]] std::int64_t count_right() const;
   /// Returns the latest acknowledged write with the right footprint, or 0 if there is none.
   [[nodiscard]] std::int64_t right_example() const;
+  /// Counts the acknowledged writes for which `is_changed(count in answer, latest count)` holds at one of
+  /// these places. Returns nothing if the answer lacks a place.
+  [[nodiscard]] std::optional<std::int64_t> count_changed(
+      const Counts& places, const Value& answer,
+      const std::function<bool(std::int64_t, std::int64_t)>& is_changed) const;
   /// Chooses the marks for a `read` that takes one at a time: those that it has not counted from `time` on,
   /// and the wrong ones.
   [[nodiscard]] std::vector<std::int64_t> marks_to_read(Duration time) const;

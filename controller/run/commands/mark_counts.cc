@@ -9,7 +9,7 @@
 #include "controller/run/commands/command_watch.h"
 #include "controller/run/commands/differences.h"
 #include "controller/run/commands/error_replies.h"
-#include "controller/run/commands/footprints.h"
+#include "controller/run/commands/footprint_baseline.h"
 #include "controller/run/commands/unread_data.h"
 #include "controller/run/examiner/round_reads.h"
 
@@ -23,7 +23,6 @@ constexpr std::int64_t kBatchMax = 128;
 constexpr std::size_t kShownReplyBytesMax = 300;
 constexpr Duration kCountTimeout = seconds(120);
 constexpr Duration kCountRest = milliseconds(500);
-constexpr Duration kBaselineStill = seconds(5);
 /// The final count goes on for this long, because a retry may be about to make a second copy.
 constexpr Duration kFinalStill = seconds(3);
 /// The load is held only this long after a wait begins. By then it has made writes that can overtake those of
@@ -39,26 +38,6 @@ constexpr Duration kValuesStill = seconds(5);
 constexpr int kEntryTriesMax = 4;
 constexpr std::int64_t kSampledMarksMax = 24;
 constexpr std::size_t kMarksAlwaysRead = 2;  ///< These are the oldest and the newest.
-
-/// Counts the acknowledged writes for which `is_changed(count, earlier count)` holds at one of these places.
-/// Returns nothing if the answer lacks a place.
-template <class IsChanged>
-std::optional<std::int64_t> count_changed(const Footprints& earlier, const Footprints::Counts& places,
-                                          const Value& answer, IsChanged is_changed) {
-  const Value& counted = answer.member("places");
-  if (std::ranges::any_of(places, [&](const auto& each) { return counted.find(each.first) == nullptr; }))
-    return std::nullopt;
-  Footprints later = earlier;
-  later.add(make_op(kNemesisProcess, kMarkCount, {}, Value::Map{{"places", counted}}), 0);
-  std::int64_t changed = 0;
-  for (std::int64_t n = 1; n <= earlier.last_number(); ++n) {
-    const auto differs = [&](const auto& each) {
-      return is_changed(later.counts_of(n)[each.first], earlier.counts_of(n)[each.first]);
-    };
-    if (earlier.write(n).is_acknowledged && std::ranges::any_of(places, differs)) ++changed;
-  }
-  return changed;
-}
 
 /// The count does not matter to those who ask for this.
 Footprints::Counts only_read() {
@@ -105,7 +84,7 @@ class MarkCounts final : public CommandWatch {
     const bool is_hidden = places.size() == 1 && places.contains(kReadPlace);
     if (has_wrong_writes() || places.empty() || (!is_hidden && !plan_.control)) return {};
     const auto loss = [this, places](const Value& answer) -> std::optional<std::string> {
-      const std::optional<std::int64_t> lacking = count_changed(footprints_, places, answer, std::less());
+      const std::optional<std::int64_t> lacking = footprints_.count_changed(places, answer, std::less());
       if (!lacking) return std::nullopt;
       return *lacking == 0 ? "" : fmt::format("`read` lacked {}", plural(*lacking, "acknowledged write"));
     };
@@ -212,7 +191,7 @@ class MarkCounts final : public CommandWatch {
   /// An entry that shows other writes than the rest without any fault has data of its own.
   void compare_entry(NodeId node, const Value& answer) {
     const std::optional<std::int64_t> changed =
-        count_changed(footprints_, only_read(), answer, std::not_equal_to());
+        footprints_.count_changed(only_read(), answer, std::not_equal_to());
     readers_.answered(node, changed.has_value());
     if (changed == 0) agreeing_.insert(node);
     if (changed > 0) leave_entry(node, "it showed other writes than the rest before any fault");
@@ -386,109 +365,16 @@ class MarkCounts final : public CommandWatch {
 
   /// Ends the baseline once its marks stand still. The count before this one began at `previous`.
   void learn(const Value& answer, MonotonicTime previous, MonotonicTime now, RunOutput& output) {
-    differences_.add_baseline(answer, at(wait_->counted));
-    Value places = *answer.find("places");
-    std::erase_if(*places.as_map(), [&](const auto& each) { return differences_.is_soft(each.first); });
-    const bool has_changed = places != last_places_;
-    last_places_ = std::move(places);
-    if (has_changed) wait_->progressed = now;
-    Footprints::Counts stated = counts_in(answer.member("statement").find("footprint"));
-    std::erase_if(stated, [](const auto& each) { return each.second == 0; });
-    const Footprints::Counts right = footprints_.common();
-    const auto agrees = [](const Footprints::Counts& wanted, const Footprints::Counts& seen) {
-      return std::ranges::includes(seen, wanted);
-    };
-    // Marks that differ, or none at all, may be those of a slow worker.
-    const auto is_firm = [&](const std::string& place) { return !differences_.is_soft(place); };
-    const auto firm = std::ranges::count_if(right, is_firm, &Footprints::Counts::value_type::first);
-    const bool is_plain =
-        stated.empty() && firm > 0 && std::ranges::count_if(footprints_.uneven(), is_firm) == firm;
-    const Duration still =
-        is_plain ? kBaselineStill : std::max(kBaselineStill * 3, plan_.expect_recovery / 2);
-    const bool is_still = wait_->counted >= wait_->progressed + still;
-    if (!is_still && (stated.empty() || !agrees(stated, right))) {
-      // A slow count uses up the time too, so only a change that surely came late shows restless marks.
-      if (!has_changed || previous < wait_->began + still + plan_.expect_recovery * 3) return;
-      return give_up("no-footprint",
-                     "the marks of the first writes never stood still. List the tables that keep "
-                     "changing under `ignore`, or state `footprint` in system.yaml");
-    }
-    bool is_possible = false;
-    for (std::int64_t n = 1; n <= footprints_.last_number(); ++n)
-      is_possible = is_possible || agrees(stated, footprints_.counts_of(n));
-    if ((stated.empty() && right.empty()) || !is_possible)
-      return give_up("no-footprint", why_no_footprint(stated));
-    if (are_values_known()) begin_load(answer, stated, now, output);
-  }
-
-  /// A status may change while the counts stand still. A value that never rests must not hold up the run.
-  [[nodiscard]] bool are_values_known() const {
-    const Duration waited = wait_->counted - wait_->began;
-    if (!differences_.unmet_statement().empty())
-      return waited >= std::max(kBaselineStill * 3, plan_.expect_recovery);
-    const std::optional<Duration> changed = differences_.baseline_changed();
-    return !changed || at(wait_->counted) >= *changed + kBaselineStill || waited >= kBaselineStill * 3;
-  }
-
-  void begin_load(const Value& answer, const Footprints::Counts& stated, MonotonicTime now,
-                  RunOutput& output) {
-    if (std::string unmet = differences_.unmet_statement(); !unmet.empty())
-      return give_up("no-footprint", std::move(unmet));
-    const Footprints::Counts common = footprints_.common();
-    Footprints::Counts right = stated;
-    Footprints::Counts soft;
-    std::set<std::string> lenient;
-    for (const auto& [place, count] : common) {
-      const std::string kind = detail_text(answer.member("kinds"), place);
-      if (kind == kSoftPlace && !stated.contains(place)) soft[place] = count;
-      if (stated.empty() && !differences_.is_soft(place)) right[place] = count;
-      if (stated.empty() && kind == kLenientPlace) lenient.insert(place);
-    }
-    // Only a stand-in's `read` is soft. If it is the one trace of a write, a missing mark is a lost write.
-    const bool has_only_stand_in = right.empty() && soft.contains(kReadPlace);
-    if (has_only_stand_in) right.insert(soft.extract(kReadPlace));
-    if (right.empty())
-      return give_up(
-          "no-footprint",
-          fmt::format("each write leaves {}, which may be a cache or may expire. If writes must stay there, "
-                      "add `{}` to `commands`",
-                      footprint_text(common), footprint_line(common)));
-    if (lenient.size() == right.size()) lenient.clear();
-    if (has_only_stand_in) lenient = {kReadPlace};
+    const Result<std::optional<FootprintBaseline::Learned>> result =
+        baseline_.add_count(answer, {at(wait_->began), at(previous), at(wait_->counted), at(now)});
+    if (!result.ok()) return give_up("no-footprint", result.error().message);
+    const std::optional<FootprintBaseline::Learned>& learned = *result;
+    if (!learned) return;
     acknowledgements_ = detail_texts(answer, "acknowledged");
-    differences_.learn(right, lenient, at(wait_->counted) - kBaselineStill);
-    Value::Map line{{"places", Value::Map(right.begin(), right.end())}};
-    if (!stated.empty()) line["stated"] = true;
-    if (answer.find("atomic") != nullptr) line["atomic"] = true;
-    if (!lenient.empty()) line[kLenientPlace] = Value::List(lenient.begin(), lenient.end());
-    Value::List names;
-    for (const auto& [place, count] : soft) names.emplace_back(place);
-    if (!soft.empty()) line[kSoftPlace] = std::move(names);
-    append(kRightFootprint, std::move(line), now, output);
-    const char* doubt =
-        soft.contains(kReadPlace) ? ", where other counts only differ" : ", which may be a cache";
-    output.notes.push_back(fmt::format("footprint: each write leaves {}{}", footprint_text(right),
-                                       soft.empty() ? "" : ". Also " + footprint_text(soft) + doubt));
+    append(kRightFootprint, learned->line, now, output);
+    output.notes.push_back(learned->note);
     stage_ = Stage::kLoad;
     wait_.reset();
-  }
-
-  [[nodiscard]] std::string why_no_footprint(const Footprints::Counts& stated) const {
-    const std::string last = footprint_text(footprints_.counts_of(footprints_.newest()));
-    if (!stated.empty())
-      return fmt::format(
-          "`footprint` says {}, but no write left that before any fault. The last one left {}. "
-          "Correct it, or remove it",
-          footprint_text(stated), last);
-    if (!footprints_.uneven().empty())
-      return fmt::format(
-          "the first writes left different numbers of marks in each place. The last one left {}. "
-          "Make each write store its $MARK in the same way, and let `read` print all of them",
-          last);
-    return "no mark of the first writes was found anywhere. Make `write` store $MARK as text, and fail on a "
-           "redirect or an error page. If the data is not in PostgreSQL, MySQL, MariaDB, SQLite, MongoDB, "
-           "Redis or "
-           "Valkey, add a `read` command that prints it";
   }
 
   void follow_backlog(MonotonicTime now, RunOutput& output) {
@@ -664,6 +550,7 @@ class MarkCounts final : public CommandWatch {
   const Dependencies& connections_;
   Footprints footprints_;
   Differences differences_{footprints_};
+  FootprintBaseline baseline_{footprints_, differences_, plan_.expect_recovery};
   WriteReplies replies_;
   std::vector<std::string> acknowledgements_;  ///< The user has listed these texts.
   RollCall readers_{nodes_};
@@ -675,7 +562,6 @@ class MarkCounts final : public CommandWatch {
   Rng rng_{0};    ///< The workload uses no randomness.
   Stage stage_ = Stage::kBaseline;
   std::optional<Wait> wait_;  ///< It began with this stage, or when the system served after the latest heal.
-  Value last_places_;         ///< The baseline's latest count found these.
   MonotonicTime last_write_;
   std::int64_t writes_owed_ = 0;
   std::int64_t next_batch_ = kSampleWrites;

@@ -27,6 +27,7 @@ void json_fields(JsonFields& json, ChangeReading& reading) {
   json.field_if_set("left_out", reading.left_out);
   json.field_if_set("caches", reading.caches);
   json.field_if_set("atomic", reading.atomic);
+  json.field_if_set("set_aside", reading.set_aside);
 }
 
 void json_fields(JsonFields& json, DatabaseCall& call) {

@@ -30,6 +30,8 @@ struct ChangeReading {
   std::map<std::string, std::string> left_out;  ///< Maps a table or a store to why it was not read.
   std::vector<std::string> caches;  ///< These changed too, but may be caches, so `change` lacks them.
   bool atomic = false;              ///< The user says that a refused request is never half done.
+  /// These columns changed too, but were taken for times or ids. Each is written as TABLE.COLUMN.
+  std::vector<std::string> set_aside = {};
 };
 
 enum class Senders : std::uint8_t { kNobody, kOne, kSameMark, kTwoMarks };

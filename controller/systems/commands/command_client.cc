@@ -7,6 +7,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/clients/program_client.h"
+#include "controller/guesses/guesses.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/run/commands/same_error.h"
 #include "controller/systems/commands/command_shell.h"
@@ -143,7 +144,7 @@ class CommandClient {
   /// too.
   [[nodiscard]] bool met_starting_page(const CommandShell& shell, const CommandResult& write) {
     if (!write.ok()) return false;
-    const bool says_so = http_system::says_starting(write.batch.output);
+    const bool says_so = guesses::says_starting(write.batch.output);
     Result<http_system::Settings> root = http_settings();
     if (root.ok()) root->path = "/";
     starting_is_unusual_ =

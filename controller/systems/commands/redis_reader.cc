@@ -2,9 +2,9 @@
 // a time, so that the application's commands run in between. Keys that differ only in their ids are one
 // table.
 
+#include "controller/guesses/guesses.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/reader.h"
-#include "controller/systems/commands/row_values.h"
 
 #include <algorithm>
 
@@ -148,8 +148,8 @@ class RedisReader final : public Reader {
       if (fields.size() < kFirstRedisCell ||
           !seen.emplace(fields.begin(), fields.begin() + kFirstRedisCell).second)
         continue;
-      const std::string name =
-          (fields[kRedisDatabase] == "0" ? "" : fields[kRedisDatabase] + "/") + pattern_of(fields[kRedisKey]);
+      const std::string name = (fields[kRedisDatabase] == "0" ? "" : fields[kRedisDatabase] + "/") +
+                               guesses::pattern_of(fields[kRedisKey]);
       const auto [index, is_new] = indexes.emplace(name, tables.size());
       if (is_new) tables.push_back({"", name});
       Row& row = rows.emplace_back(Row{index->second, {fields[kRedisKey]}, {}});

@@ -33,8 +33,9 @@ std::vector<IdAndCells> rows_only_in(const DumpedTable& table, const DumpedTable
 
 class TableComparison {
  public:
-  TableComparison(const std::string& place, const std::vector<std::string>& marks, const Settings& settings)
-      : place_(place), marks_(marks), settings_(settings) {}
+  TableComparison(const std::string& place, const std::vector<std::string>& marks, const Settings& settings,
+                  std::set<std::string>& set_aside)
+      : place_(place), marks_(marks), settings_(settings), set_aside_(set_aside) {}
 
   TableChange compare(const DumpedTable& before, const DumpedTable& after) && {
     std::vector<IdAndCells> gone = rows_only_in(before, after);
@@ -127,7 +128,10 @@ class TableComparison {
   void add_changed(Columns old, const Columns& now) {
     std::vector<std::string> words;
     const auto add = [&](const std::string& name, const std::string& step) {
-      if (step.empty()) return;
+      if (step.empty()) {
+        set_aside_.insert(place_ + "." + name);
+        return;
+      }
       change_.changes[name].push_back(step);
       words.push_back(fmt::format("{}: {}", name, step));
     };
@@ -143,6 +147,7 @@ class TableComparison {
   const std::string& place_;
   const std::vector<std::string>& marks_;
   const Settings& settings_;
+  std::set<std::string>& set_aside_;
   TableChange change_;
 };
 
@@ -186,11 +191,12 @@ ChangeReading change_between(const Dump& before, const Dump& after, const std::v
     for (const auto& table : dump->tables) places.insert(table.first);
   }
   const DumpedTable none;
+  std::set<std::string> set_aside;
   for (const std::string& place : places) {
     const DumpedTable& old = before.tables.contains(place) ? before.tables.at(place) : none;
     const DumpedTable& now = after.tables.contains(place) ? after.tables.at(place) : none;
     if (now.is_too_large || old.rows == now.rows || is_ignored(settings, place, /*is_table=*/true)) continue;
-    TableChange change = TableComparison(place, marks, settings).compare(old, now);
+    TableChange change = TableComparison(place, marks, settings, set_aside).compare(old, now);
     if (change.rows.empty()) continue;
     if (old.is_cache || now.is_cache) {
       reading.caches.push_back(place);
@@ -198,6 +204,7 @@ ChangeReading change_between(const Dump& before, const Dump& after, const std::v
       reading.change[place] = std::move(change);
     }
   }
+  reading.set_aside.assign(set_aside.begin(), set_aside.end());
   return reading;
 }
 

@@ -17,7 +17,4 @@ namespace ordeal::commands {
 /// Its number, unless it may be a time or an id.
 [[nodiscard]] std::optional<double> amount_in(const Cell& cell);
 
-/// "order:*:items" for "order:17:items". Marks are ids too.
-[[nodiscard]] std::string pattern_of(std::string_view key);
-
 }  // namespace ordeal::commands

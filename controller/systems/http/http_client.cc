@@ -6,6 +6,7 @@
 #include "common/shell_word.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/guesses/guesses.h"
 #include "os/certificates.h"
 #include "os/clocks.h"
 
@@ -166,7 +167,7 @@ bool shows_service(const Settings& settings, long status) {
 }  // namespace
 
 bool StartingPages::is_one(const Settings& settings, const std::string& page) {
-  const bool says_so = settings.text.empty() && says_starting(page);
+  const bool says_so = settings.text.empty() && guesses::says_starting(page);
   has_seen_other_ = has_seen_other_ || !says_so;
   return says_so && has_seen_other_;
 }
@@ -180,40 +181,12 @@ std::string get_with(void* easy, const Settings& settings, const std::string& ad
   return starting.is_one(settings, body) ? kStartingError : "";
 }
 
-bool says_starting(const std::string& page) {
-  constexpr std::size_t kWordsMax = 40;
-  const std::string lower = ascii_lower(page);
-  if (lower.find(R"("starting":)") != std::string::npos) return false;  // It only names a member of JSON.
-  std::string shown;
-  for (std::size_t at = 0; at < lower.size(); ++at) {
-    const std::string_view rest = std::string_view(lower).substr(at);
-    const char* end = rest.starts_with("<script")  ? "</script"
-                      : rest.starts_with("<style") ? "</style"
-                                                   : nullptr;
-    if (end != nullptr) at = lower.find(end, at);
-    if (rest.starts_with('<')) at = lower.find('>', at);
-    if (at == std::string::npos) break;
-    shown += std::isalpha(static_cast<unsigned char>(lower[at])) != 0 ? lower[at] : ' ';
-  }
-  const std::vector<std::string_view> words = split_at(shown, " ");
-  const std::string text = fmt::format(" {} ", fmt::join(words, " "));
-  const auto has = [&](const char* phrase) {
-    return text.find(fmt::format(" {} ", phrase)) != std::string::npos;
-  };
-  return words.size() <= 3
-             ? has("starting")
-             : words.size() <= kWordsMax &&
-                   std::ranges::any_of(std::array{"is starting", "still starting", "starting up",
-                                                  "is booting", "warming up", "is initializing"},
-                                       has);
-}
-
 bool says_starting(const Settings& settings, const std::string& address) {
   long status = 0;
   std::string body;
   // Ignored: such a page may have any status, and without a response there is no page.
   static_cast<void>(get(settings, destination_of_node(settings, "", address), seconds(1), status, body));
-  return says_starting(body);
+  return guesses::says_starting(body);
 }
 
 Value::Map Client::answer(const Value& request) {
@@ -230,7 +203,7 @@ Value::Map Client::answer(const Value& request) {
   long status = 0;
   std::string body;
   std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
-  if (!failure && starting_.is_one(*settings_, body)) failure = Failure{kStartingError};
+  if (!failure && settings_->text.empty() && guesses::says_starting(body)) failure = Failure{kStartingError};
   Value::Map answer = succeeded();
   if (failure) answer = {{"type", failure->is_unanswered ? "info" : "fail"}, {"error", failure->error}};
   const std::string reply =
@@ -251,17 +224,17 @@ Value::Map Client::set_up(const Value& request) {
   }
   if (!settings_->url.empty()) all.push_back(destination_of_url(*settings_));
   std::set<long> statuses;
-  bool is_starting = false;
   for (const Destination& to : all) {
     long status = 0;
     std::string body;
     const std::optional<Failure> failure = get(*settings_, to, timeout_of(request), status, body);
     statuses.insert(status);
     const bool may_wait = os::monotonic_now() < *first_setup_ + settings_->wait;
-    is_starting = is_starting || (!failure && settings_->text.empty() && says_starting(body));
-    if (is_starting && may_wait)
-      return failed_with(
-          fmt::format("{}: {}. If it always does, state its words with --set text", to.name, kStartingError));
+    if (!failure && settings_->text.empty() && guesses::says_starting(body)) {
+      const std::string why =
+          fmt::format("{}: {}. If it always does, state its words with --set text", to.name, kStartingError);
+      return may_wait ? failed_with(why) : fatal_with(why + ". If the server needs longer, raise --set wait");
+    }
     if (!failure) continue;
     if (may_wait) return failed_with(fmt::format("{}: {}", to.name, failure->error));
     const bool by_url = &to == &all.back() && !settings_->url.empty();
@@ -279,9 +252,7 @@ Value::Map Client::set_up(const Value& request) {
   if (std::ranges::none_of(statuses, [&](long status) { return shows_service(*settings_, status); }))
     return refuse_error_pages(seen);
   const char* next_step =
-      is_starting ? "The page still says that it is starting, so the run may test only that page. If the "
-                    "server needs longer, raise --set wait"
-      : *statuses.begin() / 100 == 3
+      *statuses.begin() / 100 == 3
           ? "Redirects are not followed. If this one leads to an installer or a login, "
             "the run tests little, so choose another page with --set path"
       : *statuses.begin() >= 400

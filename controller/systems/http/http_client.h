@@ -28,9 +28,7 @@ class StartingPages {
 [[nodiscard]] std::string get_with(void* easy, const Settings& settings, const std::string& address,
                                    Duration timeout, StartingPages& starting, long& status);
 
-/// Whether the page says little more than that its server is starting.
-[[nodiscard]] bool says_starting(const std::string& page);
-/// The same for the page that the server at this address has at the path of the settings.
+/// Whether the page that the server at this address has at the path of the settings says that it is starting.
 [[nodiscard]] bool says_starting(const Settings& settings, const std::string& address);
 
 class Client {
@@ -48,7 +46,6 @@ class Client {
   [[nodiscard]] Value::Map refuse_error_pages(const std::string& seen);
 
   Result<Settings> settings_;
-  StartingPages starting_;
   std::optional<MonotonicTime> first_setup_;
   std::optional<MonotonicTime> first_error_pages_;
 };

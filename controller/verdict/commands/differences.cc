@@ -187,6 +187,10 @@ ShownDifferences judge_differences(const RoundFacts& facts, const Footprints& fo
     builder.leave_unchecked("values",
                             fmt::format("differences in {}, because writes far from any fault have them too",
                                         terminal_text(fmt::to_string(fmt::join(varying, ", ")), 1000)));
+  if (const std::vector<std::string> columns = detail_texts(line, "set_aside"); !columns.empty())
+    builder.leave_unchecked(
+        "values", fmt::format("the values of {}, because they look like times, ids, secrets or long texts",
+                              terminal_text(fmt::to_string(fmt::join(columns, ", ")), 300)));
   if (shown.empty() && half_done.empty()) return told;
   Value::List lines;
   for (const auto& [place, all] : by_place) lines.emplace_back(place_line(all, footprints));

@@ -132,14 +132,18 @@ void name_unchecked(const std::string& request, const RaceEvidence& evidence, Fi
                                         terminal_text(fmt::to_string(fmt::join(tables, ", ")), 1000), cause));
   };
   std::set<std::string> caches;
+  std::set<std::string> set_aside;
   std::size_t calls = 0;
   for (const RacePlay& play : evidence.plays()) {
-    if (play.is_sample && play.senders != Senders::kNobody)
+    if (play.is_sample && play.senders != Senders::kNobody) {
       caches.insert(play.reading.caches.begin(), play.reading.caches.end());
+      set_aside.insert(play.reading.set_aside.begin(), play.reading.set_aside.end());
+    }
     if (play.is_sample) calls = std::max(calls, play.calls.size());
   }
   leave(evidence.uneven_tables(), "the number of rows varies also without a race");
   leave(evidence.uneven_columns(), "the amount varies also without a race. A `check` can test it");
+  leave(set_aside, "that looks like a time or an id. A `check` can test it");
   leave(caches, "that may be a cache. If it is data, name it in `footprint`");
   if (calls == 0)
     builder.leave_unchecked(

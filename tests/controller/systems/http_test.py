@@ -186,17 +186,12 @@ class Client(unittest.TestCase):
         for status in "401", "400-499", "200-299,401":
             self.assertEqual(self.error("path=/private", f"status={status}", f="setup"), "")
 
-    def test_a_page_says_starting_only_beside_an_ordinary_one(self) -> None:
+    def test_a_page_that_always_says_starting_starts_no_run(self) -> None:
         self.serve()
-        self.assertEqual(self.error("path=/trial"), "")
+        self.assertEqual(self.error("path=/trial"), "the page says that it is starting")
         self.assertIn("says that it is starting", self.error("path=/trial", "wait=1m", f="setup"))
-        request = {"id": 1, "node": "n1", "nodes": {"n1": "127.0.0.1"}, "timeout_ms": 30000}
-        options = f"port={self.port}", "path=/trial", "wait=1ns"
-        [set_up] = program("client", options, [{**request, "f": "setup"}])
-        self.assertIn("test only that page", set_up["note"])
-        answers = program("client", (f"port={self.port}", f"url=http://127.0.0.1:{self.port}/trial"),
-                          [{**request, "f": "get"}, {**request, "f": "get-url"}])
-        self.assertEqual([each.get("error") for each in answers], [None, "the page says that it is starting"])
+        self.assertIn("raise --set wait", self.error("path=/trial", "wait=1ns", f="setup"))
+        self.assertEqual(self.error("path=/trial", "text=tarting", f="setup"), "")
 
     def test_certificates_are_verified(self) -> None:
         pem = self.enterContext(tempfile.TemporaryDirectory()) + "/web.pem"

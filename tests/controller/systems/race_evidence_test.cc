@@ -49,6 +49,13 @@ TEST(RowChanges, ALargeBalanceHasAStepButATimeInDigitsHasNone) {
   EXPECT_EQ(change.changes, (std::map<std::string, Texts>{{"cents", {"+1000"}}}));
 }
 
+TEST(RowChanges, NamesTheColumnsThatItTakesForTimes) {
+  const ChangeReading reading =
+      reading_of(R"([{"id": 1, "cents": 2000000000}])", R"([{"id": 1, "cents": 2000000050}])");
+  EXPECT_TRUE(reading.change.empty());
+  EXPECT_EQ(reading.set_aside, Texts{"read.cents"});
+}
+
 TEST(RowChanges, AGrowingListIsKnownByThePlaysMarks) {
   EXPECT_EQ(reading_of(R"([{"id": 1, "tags": "mkzzzzz0000009"}])",
                        R"([{"id": 1, "tags": "mkzzzzz0000009 MKZZZZZ0000002"}])")

@@ -1,0 +1,1 @@
+ordeal_test(guesses_test SOURCES guesses_test.cc DEPS ordeal::guesses)
