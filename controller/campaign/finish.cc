@@ -65,6 +65,7 @@ Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decisi
   }
   input.without_known = decision.without_known;
   input.findings = std::move(decision.findings);
+  input.excused = std::move(decision.excused);
   input.rounds = std::move(decision.rounds);
   input.summary.vacuous = std::move(decision.vacuous);
   input.summary.unchecked = std::move(decision.unchecked);

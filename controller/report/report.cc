@@ -117,6 +117,7 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
   std::ranges::for_each(record.gray_failures, rename);
   for (VacuousReason& reason : record.vacuous) rename(reason.text);
   for (Unchecked& entry : record.unchecked) rename(entry.text);
+  for (Excused& entry : record.excused) rename(entry.what);
   for (RoundResult& round : record.rounds) {
     rename(round.fault);
     rename(round.name);
@@ -152,6 +153,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
   record.length = last_time(input.history);
   record.gray_failures = gray_failures(input.info, input.history);
   record.findings = input.findings;
+  record.excused = input.excused;
   record.rounds = input.rounds;
   record.unchecked = gather_unchecked(input.summary.unchecked, input.findings);
   if (record.verdict == RunVerdict::kInvalid)

@@ -31,6 +31,7 @@ struct ReportInput : verdict::Evidence {
   /// By the number of a round: what each node logged around its fault.
   std::map<std::uint32_t, std::vector<LogQuote>> round_logs = {};
   std::optional<RunVerdict> without_known = {};  ///< as in VerdictRecord
+  std::vector<Excused> excused = {};
 };
 
 /// What a page holds of single operations, so that a browser opens it at once; figures, lines and tables

@@ -143,6 +143,14 @@ std::string log_quotes(const ReportFacts& facts) {
                              items + "</ul>";
 }
 
+std::string excused_list(const ReportFacts& facts) {
+  std::string items;
+  for (const Excused& entry : facts.verdict.excused)
+    items += fmt::format("<li>{}. That does not count, because {}.</li>", escape_html(entry.what),
+                         escape_html(entry.why));
+  return items.empty() ? "" : R"(<p class="why">Excused:</p><ul class="reasons why">)" + items + "</ul>";
+}
+
 std::string unchecked_list(const ReportFacts& facts) {
   std::string items;
   for (const Unchecked& entry : facts.verdict.unchecked)
@@ -296,7 +304,7 @@ SectionContent summary_section(const ReportFacts& facts) {
   // Under the headline, the list would push the picture of the violation off the first screen.
   const std::string unchecked =
       facts.verdict.verdict == RunVerdict::kInvalid ? log_quotes(facts) + unchecked_list(facts) : "";
-  return {"Summary", figures(facts) + identity(facts) + unchecked + limits(facts)};
+  return {"Summary", figures(facts) + identity(facts) + excused_list(facts) + unchecked + limits(facts)};
 }
 
 }  // namespace ordeal::report

@@ -170,6 +170,16 @@ struct Headline {
   friend bool operator==(const Headline&, const Headline&) = default;
 };
 
+/// Something that a checker found wrong, and that does not count against the system.
+struct Excused {
+  std::string anomaly;
+  std::string what;
+  std::string why;  ///< completes "because ..."
+
+  friend bool operator==(const Excused&, const Excused&) = default;
+};
+void json_fields(JsonFields& json, Excused& excused);
+
 /// A line of a node's log.
 struct LogQuote {
   NodeId node;
@@ -241,6 +251,7 @@ struct VerdictRecord {
   std::vector<RoundResult> rounds = {};         ///< in order of time. Only runs on real nodes have them
   /// If the run had a known symptom: its verdict without those, which sets the exit code.
   std::optional<RunVerdict> without_known = {};
+  std::vector<Excused> excused = {};
 };
 
 /// What a headline is about. Each is null if the headline names none.

@@ -25,6 +25,12 @@ static void json_fields(JsonFields& json, RoundSpan& round) {
 
 namespace ordeal::report {
 
+void json_fields(JsonFields& json, Excused& excused) {
+  json.field("anomaly", excused.anomaly);
+  json.field("what", excused.what);
+  json.field("why", excused.why);
+}
+
 void json_fields(JsonFields& json, LogQuote& quote) {
   json.field("node", quote.node);
   json.field("text", quote.text);
@@ -204,6 +210,7 @@ static void json_fields(JsonFields& json, VerdictRecord& record) {
   json.field("healed", record.healed);
   json.field("length_ns", record.length);
   json.field("findings", record.findings);
+  json.field_if_set("excused", record.excused);
   json.field_if_set("gray_failures", record.gray_failures);
   json.field("unchecked", record.unchecked);
   json.field_if_set("log_lines", record.log_lines);

@@ -248,6 +248,8 @@ void excuse_restarts(const RoundFacts& facts, Decision& decision) {
     const auto is_of_data = [&](const Witness& witness) { return time_witness(facts, witness).of_data; };
     if (!counts_all && std::ranges::any_of(finding.witnesses, is_of_data))
       decision.restart_hides_answers = true;
+    mark_excused(anomaly_of(finding), finding.why, "Ordeal's own restart of the nodes may have caused it",
+                 decision);
     return true;
   });
 }

@@ -75,8 +75,7 @@ void judge_coverage(const Plan& plan, const HistoryTable& history, const RealEvi
 }
 
 void apply_excuses(const Plan& plan, const HistoryTable& history, Decision& decision) {
-  if (system_kind(plan).has_client_programs)
-    excuse_forced_stops(history, decision.findings, decision.vacuous);
+  if (system_kind(plan).has_client_programs) excuse_forced_stops(history, decision);
   blame_hung_clients(plan, decision.findings, decision.vacuous);
   if (const auto reason = why_beyond_promise(plan, decision.findings)) {
     decision.beyond_promise = true;
@@ -181,6 +180,12 @@ class Judge {
 
 Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& evidence) {
   return Judge(plan, history, evidence).decide();
+}
+
+void mark_excused(std::string_view anomaly, std::string what, std::string why, Decision& decision) {
+  report::Excused entry{std::string(anomaly), std::move(what), std::move(why)};
+  // A stored run has it already.
+  if (std::ranges::count(decision.excused, entry) == 0) decision.excused.push_back(std::move(entry));
 }
 
 RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {

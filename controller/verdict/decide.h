@@ -65,7 +65,8 @@ struct Decision {
   std::vector<report::RoundResult> rounds;
   std::vector<Duration> stalled = {};  ///< when something went wrong that a stall of Ordeal may explain
   std::vector<RoundDoubt> doubts = {};
-  bool beyond_promise = false;  ///< the plan exceeds what the system guarantees to survive
+  std::vector<report::Excused> excused = {};  ///< what an excuse has taken out of `findings`
+  bool beyond_promise = false;                ///< the plan exceeds what the system guarantees to survive
   /// If a symptom is a known one: the verdict without those. `vacuous` then has the reasons for this one.
   std::optional<report::RunVerdict> without_known = {};
   std::optional<NewSymptom> new_symptom = {};  ///< only beside known ones

@@ -24,6 +24,14 @@ void blame_once(std::string_view code, std::string text, Decision& decision) {
 }
 
 enum class OutageExcuse : std::uint8_t { kNone, kNoBaseline, kControl, kLoginLimit, kRepeated, kStall };
+/// In the order of OutageExcuse.
+constexpr std::array kOutageExcuseWords = {
+    "",
+    "the system hardly worked before the first fault",
+    "this also happens without faults",
+    "only a control could show whether a limit on logins is the cause",
+    "the recovery was late on a busy machine, and in time when the round was played again",
+    "Ordeal itself was stalled"};
 
 /// Whether a line of this name is about the round at this time.
 bool round_has_line(const HistoryTable& history, std::string_view f, Duration time) {
@@ -105,12 +113,12 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
       blame_once("setup-failing",
                  witness.why + ". Only a control could show whether a limit on logins is the cause",
                  decision);
-    if (excuse == OutageExcuse::kControl)
-      decision.doubts.push_back({from, "this also happens without faults"});
-    if (excuse == OutageExcuse::kRepeated)
-      decision.doubts.push_back(
-          {from, "the recovery was late on a busy machine, and in time when the round was played again"});
-    return excuse != OutageExcuse::kNone;
+    if (excuse == OutageExcuse::kNone) return false;
+    const char* why = kOutageExcuseWords.at(static_cast<std::size_t>(excuse));
+    if (excuse == OutageExcuse::kControl || excuse == OutageExcuse::kRepeated)
+      decision.doubts.push_back({from, why});
+    mark_excused(witness.anomaly, witness.why, why, decision);
+    return true;
   };
   for (auto finding = decision.findings.begin(); finding != decision.findings.end();) {
     // That one has been compared with the control already.

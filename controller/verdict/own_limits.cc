@@ -12,8 +12,9 @@
 
 namespace ordeal::verdict {
 
-void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
-                         std::vector<VacuousReason>& vacuous) {
+void excuse_forced_stops(const HistoryTable& history, Decision& decision) {
+  std::vector<Finding>& findings = decision.findings;
+  std::vector<VacuousReason>& vacuous = decision.vacuous;
   if (std::ranges::count(findings, Verdict::kInvalid, &Finding::verdict) == 0) return;
   const std::vector<FaultRecord> faults = report::faults_of(history, /*with_restarts=*/true);
   const auto forced = std::ranges::find_if(
@@ -33,6 +34,8 @@ void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& find
     if (finding.verdict != Verdict::kInvalid || came_first ||
         std::ranges::any_of(finding.witnesses, is_earlier))
       return false;
+    mark_excused(anomaly_of(finding), finding.why, "Ordeal had killed a node that did not stop in time",
+                 decision);
     vacuous.emplace_back(
         "killed-after-grace",
         fmt::format(

@@ -69,16 +69,17 @@ Answers answers_of(const HistoryTable& history, bool counts_retries) {
     if (!row.completed() || is_marked_final(history, row.invoke)) continue;
     const Op invoke = history.op(row.invoke);
     Answer answer{row.complete, invoke.time, history.time(row.complete) - invoke.time, std::nullopt};
+    const Op end = history.op(row.complete);
     if (!is_served(history, row.complete)) {
-      const Op end = history.op(row.complete);
       if (is_redirect(end) || end.error.starts_with(kErrorClientProgram) || end.error == kErrorRunEnded ||
           end.error == "disk_full")
         continue;
       answer.error = end.error;
-    } else if (counts_retries && history.op(row.complete).attempt > 1U) {
+    } else if (counts_retries && end.attempt > 1U) {
       answer.error.emplace();
     }
-    all[{kind_of(invoke), invoke.node}].push_back(std::move(answer));
+    // After a redirect, the answer is not that of the node which was asked.
+    all[{kind_of(invoke), end.node == kNoNode ? invoke.node : end.node}].push_back(std::move(answer));
   }
   return all;
 }

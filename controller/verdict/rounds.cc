@@ -268,6 +268,9 @@ class RoundTable {
     std::map<const RoundResult*, Duration> extra;
     for (const std::size_t line : nemesis_lines(history_, kLongOutage))
       extra[round_at(history_.time(line))] = Duration(detail_number(history_.op(line).value, "extra_ns"));
+    std::set<const RoundResult*> with_backlog;
+    for (const std::size_t line : nemesis_lines(history_, kCaughtUp))
+      with_backlog.insert(round_at(history_.time(line) - nanoseconds(1)));
     for (RoundResult& round : rounds_) {
       if (history_.find_name(kNoBaseline))
         lower(round, RoundOutcome::kInconclusive, "the system hardly worked before the first fault");
@@ -277,10 +280,12 @@ class RoundTable {
       const bool is_in_time = round.recovered_in && *round.recovered_in <= limit;
       if (!is_in_time && stalls.disturb(round.began, round.ended))
         lower(round, RoundOutcome::kInconclusive, "Ordeal itself was stalled");
-      // Only a backlog that keeps shrinking may outlast the limit.
       if (system_kind(facts_.plan).has_client_programs && !are_errors_usual_ &&
           users_.back_at(round) > round.healed + limit + kRecoverySlack)
         lower(round, RoundOutcome::kInconclusive, "some requests were still refused after the limit");
+      // Only a backlog that keeps shrinking may outlast the limit.
+      if (round.recovered_in > limit + kRecoverySlack && !with_backlog.contains(&round))
+        lower(round, RoundOutcome::kInconclusive, "the full recovery was seen only after the limit");
       if (!round.recovered_in)
         lower(round, RoundOutcome::kInconclusive, "no full recovery was seen before the round ended");
     }

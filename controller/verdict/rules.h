@@ -9,6 +9,10 @@ namespace ordeal::verdict {
 using report::FaultRecord;
 using RunVerdict = report::RunVerdict;
 
+// decide.cc
+/// Keeps a violation that an excuse takes out of the findings. `why` completes "because ...".
+void mark_excused(std::string_view anomaly, std::string what, std::string why, Decision& decision);
+
 // expectations.cc
 /// Turns the summary's counts into reasons why the run is vacuous. A second call adds nothing.
 void judge_expectations(const Plan& plan, RunSummary& summary);
@@ -39,8 +43,7 @@ void add_replica_checker(const std::shared_ptr<const ReplicaLog>& log,
 // Rule 4: own_limits.cc
 /// A violation proves nothing if it follows a kill at the end of Ordeal's own grace period. Such a
 /// finding becomes a reason why the run is vacuous.
-void excuse_forced_stops(const HistoryTable& history, std::vector<Finding>& findings,
-                         std::vector<VacuousReason>& vacuous);
+void excuse_forced_stops(const HistoryTable& history, Decision& decision);
 
 // Rule 6: missing_evidence.cc
 void blame_failed_clients(const LoadCounts& counts, std::vector<VacuousReason>& reasons);

@@ -71,6 +71,7 @@ void keep_stored(const StoredEvidence& stored, const report::RunInfo& info, cons
   }
   const report::VerdictRecord& record = *stored.record;
   decision.vacuous = record.vacuous;
+  if (stored.as_planned) decision.excused = record.excused;
   // Another checker may clear a run whose reasons for being vacuous were dropped when it was found invalid.
   if (stored.has_other_checker && record.verdict == RunVerdict::kInvalid)
     decision.vacuous.emplace_back(

@@ -257,6 +257,12 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
   std::string out;
   for (const std::string& reason : texts_of(verdict.vacuous))
     out += fmt::format("vacuous: {}\n", terminal_text(reason, 2000));
+  // Any other run has a line that matters more, and often says the same.
+  if (verdict.verdict == report::RunVerdict::kValid) {
+    for (const report::Excused& entry : verdict.excused)
+      out += fmt::format("excused: {}. That does not count, because {}\n", terminal_text(entry.what, 500),
+                         terminal_text(entry.why, 500));
+  }
   out += report::unchecked_text(verdict.unchecked);
   if (verdict.without_known) out += report::known_words(verdict) + "\n";
   // Not wrapped, because its lines are copied into system.yaml.

@@ -1,6 +1,7 @@
 // The rules of the verdict against model stores. ORDEAL_SEEDS=A..B chooses the seeds. With one seed, as in
 // ORDEAL_SEEDS=7..7, the test prints its plan and its history.
 
+#include "controller/run/examiner/backlog.h"
 #include "tests/controller/verdict/virtual_run.h"
 
 #include <fmt/format.h>
@@ -33,9 +34,15 @@ bool is_wrong(Truth truth, const report::VerdictRecord& record) {
 std::string mistake_in_table(const Scenario& scenario, const VirtualRun& run) {
   const report::VerdictRecord& record = run.result.verdict;
   const bool is_invalid = record.verdict == RunVerdict::kInvalid;
+  const SystemPlan& system = scenario.plan.system;
+  const Duration limit = scenario.plan.expect_recovery + seconds(1) +
+                         (system.declares_start_timeout ? system.start_timeout : Duration());
   for (const report::RoundResult& round : record.rounds) {
     const bool has_failed = round.outcome == report::RoundOutcome::kFailed;
     if (has_failed && !is_invalid) return "a round failed, but the run is not invalid";
+    if (round.outcome == report::RoundOutcome::kPassed && round.recovered_in > limit &&
+        !run.result.history.find_name(kCaughtUp))
+      return fmt::format("round {} passed above its limit", round.number);
     if (!scenario.plan.random_faults || !is_invalid) continue;
     // Other workloads go on to contradict themselves after a loss.
     const bool acts_once = scenario.bug == Bug::kLosesData
