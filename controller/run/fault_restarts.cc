@@ -37,6 +37,11 @@ void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime 
   apply(due, std::move(kill), now, output, {{"restart", kWords.at(static_cast<std::size_t>(why))}});
 }
 
+void FaultRunner::note_struck(const FaultSpec& spec) {
+  const bool may_lose = traits_of(spec).fate == NodeFate::kStopped || std::holds_alternative<DiskFault>(spec);
+  for (const NodeId node : nodes_concerned(spec)) struck_[node] = struck_[node] || may_lose;
+}
+
 bool FaultRunner::is_restarting() const {
   return std::ranges::any_of(active_, [](const auto& each) { return each.second.value.contains("restart"); });
 }

@@ -339,12 +339,11 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   }
   ++counts_.verified;
   fault.verified = true;
-  fault.value.contains("restart") ? void(++counts_.restarts)
-                                  : output.steps.push_back(kNoteInjected + fault.text);
-  for (const NodeId node :
-       fault.value.contains("restart") ? std::vector<NodeId>() : nodes_concerned(fault.spec)) {
-    struck_[node] = struck_[node] || traits_of(fault.spec).fate == NodeFate::kStopped ||
-                    std::holds_alternative<DiskFault>(fault.spec);
+  if (fault.value.contains("restart")) {
+    ++counts_.restarts;
+  } else {
+    output.steps.push_back(kNoteInjected + fault.text);
+    note_struck(fault.spec);
   }
   for (const NodeId node : nodes_flipped(fault.spec)) {
     flipped_.push_back(node);

@@ -194,6 +194,7 @@ class FaultRunner {
                RunOutput& output);
   void came_back(FaultId id, Active fault, const EnvironmentResult& result, MonotonicTime now,
                  RunOutput& output);
+  void note_struck(const FaultSpec& spec);
   void follow_disk_heal(const Active& fault, MonotonicTime now, RunOutput& output);
   void set_grace(KillFault& kill) const;
   void end(FaultId id, MonotonicTime now);

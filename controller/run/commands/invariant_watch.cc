@@ -13,6 +13,14 @@ namespace {
 constexpr Duration kCheckRest = milliseconds(500);
 /// A short expect.recovery must not cut off a command that is only slow to start.
 constexpr Duration kCheckTimeoutMin = seconds(10);
+/// A streak ends with its number of runs or with its time, so that a slow command does not prolong each
+/// round.
+struct StreakLimit {
+  int runs;
+  Duration time;
+};
+constexpr StreakLimit kStreakOfRound{4, milliseconds(500)};
+constexpr StreakLimit kLongStreak{16, seconds(2)};
 
 }  // namespace
 
@@ -60,6 +68,36 @@ void InvariantWatch::run_due(Now now, bool is_idle, RunOutput& output) {
             now, output);
 }
 
+bool InvariantWatch::is_streak_long(MonotonicTime now) const {
+  const Wait& wait = wait_.value();
+  // After a relapse, a short streak may be luck.
+  if (wait.relapses > 0) return wait.streak >= (wait.relapses == 1 ? kLongStreak.runs / 2 : kLongStreak.runs);
+  const StreakLimit limit = has_baseline_ && !is_final_ ? kStreakOfRound : kLongStreak;
+  return is_unsteady_ || wait.streak >= limit.runs || now >= wait.holds_since.value() + limit.time;
+}
+
+bool InvariantWatch::follow_streak(bool is_broken, MonotonicTime now) {
+  Wait& wait = wait_.value();
+  if (!is_broken) {
+    ++wait.streak;
+    if (is_streak_long(now)) return true;
+    ++turn_;
+    return false;
+  }
+  if (!has_baseline_) {
+    is_unsteady_ = true;
+    --turn_;
+    tally_.leave_unchecked(
+        "check-unsteady",
+        "whether `check` holds in every run and at every entry, because it did not before any fault");
+    return true;
+  }
+  wait.holds_since.reset();
+  wait.streak = 0;
+  ++wait.relapses;
+  return false;
+}
+
 void InvariantWatch::take(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
   is_asking_ = false;
   const MonotonicTime sent = reply.request.sent;
@@ -69,8 +107,17 @@ void InvariantWatch::take(const ExaminerClients::Reply& reply, MonotonicTime now
     result = Value::Map{{"name", "`check`"}, {"error", reply.completion.error}};
   std::string witness = detail_text(result, "output");
   std::string error = detail_text(result, "error");
-  const bool holds = witness.empty() && error.empty();
-  if (witness.empty() && !holds) ++turn_;  // Another node may answer.
+  // A run that could not be made says nothing against those that held.
+  bool holds = witness.empty() && (error.empty() || wait_->holds_since);
+  if (holds || wait_->holds_since) {
+    if (holds && !wait_->holds_since) wait_->holds_since = sent;
+    const bool is_enough = follow_streak(!holds, now);
+    if (holds && !is_enough) return;
+    holds = is_enough;
+  } else if (witness.empty()) {
+    ++turn_;  // Another node may answer.
+  }
+  if (holds) witness = error = "";
   const bool was_disturbed = wait_->disturbed > sent;
   const bool is_late = sent >= wait_->timed_from + plan_.expect_recovery * (was_disturbed ? 3 : 1);
   // An earlier round has waited for this invariant in vain, so another wait would only cost time.

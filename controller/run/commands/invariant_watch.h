@@ -1,7 +1,8 @@
 #pragma once
 // The examiner's part for the command `check`. The invariant must hold in the baseline, after each heal and
 // in the end. A write that is under way may break it for a moment, so the load rests meanwhile. Only the
-// result of each wait enters the history.
+// result of each wait enters the history. One run may miss a replica or a worker that is wrong, so the check
+// must hold several times in a row, at the entries in turn.
 
 #include "controller/run/examiner/examiner_part.h"
 #include "controller/run/recorder.h"
@@ -38,10 +39,16 @@ class InvariantWatch : ExaminerPart {
     MonotonicTime began;
     MonotonicTime timed_from = began;
     std::optional<MonotonicTime> disturbed = {};  ///< Another request was last open then.
+    std::optional<MonotonicTime> holds_since = {};
+    int streak = 0;    ///< It counts the runs from `holds_since` on.
+    int relapses = 0;  ///< A witness has ended a streak this often.
   };
 
   void run_due(Now now, bool is_idle, RunOutput& output);
   void take(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
+  [[nodiscard]] bool is_streak_long(MonotonicTime now) const;
+  /// Returns whether the invariant has held for long enough. `is_broken`: the latest run printed a witness.
+  bool follow_streak(bool is_broken, MonotonicTime now);
   void refuse_baseline(const Value& result);
 
   const bool is_active_;
@@ -56,6 +63,7 @@ class InvariantWatch : ExaminerPart {
   bool has_given_up_ = false;
   bool is_broken_ = false;  ///< The latest result says so.
   bool is_final_ = false;
+  bool is_unsteady_ = false;  ///< A streak ended in the baseline, so one run that holds must do.
 };
 
 }  // namespace ordeal

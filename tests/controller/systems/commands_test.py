@@ -118,6 +118,11 @@ while read -r line; do printf %s "$line" > "$ANTITHESIS_SDK_LOCAL_OUTPUT"; done 
         self.assertEqual([each["outcome"] for each in rounds], ["passed", "failed", "inconclusive"])
         self.assertNotIn("<b>drift", self.stored("report.html"))
 
+    def test_an_invariant_that_breaks_in_one_run_of_three_has_not_recovered(self):
+        check = 'echo >> runs; test $(($(wc -l < runs) % 3)) != 0 || curl -fs "$URL/check" || echo drift'
+        self.run_toy(1, {"write": WRITE, "read": READ, "footprint": {"read": 1}, "check": check},
+                     "still printed: drift", mode="breaks")
+
     def test_a_single_failed_read_is_repeated(self):
         read = 'echo >> reads; test $(($(wc -l < reads) % 7)) != 0; curl -fsS "$URL/$MARK"'
         self.run_toy(0, {"write": WRITE, "read": read, "footprint": {"read": 1}})
@@ -152,6 +157,11 @@ class Long(Commands):
     def test_a_check_that_cannot_be_made_accuses_nobody(self):
         self.run_toy(2, {"write": WRITE, "read": READ, "footprint": {"read": 1},
                          "check": 'curl -fsS "$URL/check"'}, "`check` could not be made", mode="breaks")
+
+    def test_an_invariant_that_is_unsteady_without_faults_accuses_nobody(self):
+        check = "echo >> runs; test $(($(wc -l < runs) % 3)) != 0 || echo busy"
+        self.run_toy(0, {"write": WRITE, "read": READ, "footprint": {"read": 1}, "check": check},
+                     "whether `check` holds in every run")
 
     def test_lost_writes_are_found_by_a_read_of_all(self):
         self.run_toy(1, {"write": WRITE, "read": READ}, "Lost write", "1 round: 1 failed", mode="forgets")
