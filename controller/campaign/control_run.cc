@@ -44,12 +44,10 @@ Result<HistoryTable> play_control(CampaignOptions options, Plan plan, const std:
   const Duration length = plan.control.value().length;
   observer.note(
       NoteKind::kSetup,
-      length == Duration()
-          ? "control: restarting a fresh copy in the same way, without faults. --no-control skips this"
-          : fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
-                        "{}. --no-control skips this",
-                        length.seconds(),
-                        plan.fault_events.empty() ? "without faults" : "with a kill in place of the damage"));
+      fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
+                  "{}. --no-control skips this",
+                  length.seconds(),
+                  plan.fault_events.empty() ? "without faults" : "with a kill in place of the damage"));
   options.plan = std::move(plan);
   options.plan_given.clear();
   options.store = run / report::file_names::kControl;

@@ -292,7 +292,8 @@ class Campaign {
     input.summary = summary_;
     input.info = info_;
     input.real = real_;
-    if (auto found = assertions_ ? verdict::judge_assertions(assertions_->seen()) : std::nullopt)
+    if (auto found =
+            assertions_ ? verdict::judge_assertions(assertions_->seen(), input.history) : std::nullopt)
       input.real->own_findings.push_back(*std::move(found));
     offer_inspection(options_.plan, std::move(input), *cluster_, observer_,
                      [&] { recorder_->progress(summary_.progress, os::monotonic_now()); });
@@ -422,7 +423,8 @@ class Campaign {
     input.summary = summary_;
     real_.own_findings.assign(input.findings.begin() + workload_checkers_, input.findings.end());
     input.findings.resize(workload_checkers_);
-    if (auto found = assertions_ ? verdict::judge_assertions(assertions_->seen()) : std::nullopt)
+    if (auto found =
+            assertions_ ? verdict::judge_assertions(assertions_->seen(), input.history) : std::nullopt)
       real_.own_findings.push_back(*std::move(found));
     input.real = real_;
     info_.components = components_of(options_.plan, summary_.application);

@@ -23,14 +23,17 @@ void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime 
   KillFault kill{.nodes = std::move(nodes), .clean = why >= Restart::kToReadDisk};
   if (kill.clean) set_grace(kill);
   if (why == Restart::kToReadDisk) {
+    // The reads after this restart are cold already.
+    for (const NodeId node : kill.nodes) struck_[node] = false;
     kill.drops_failed_syncs = true;
     output.notes.push_back("restarting " + name_nodes(kill.nodes) +
                            ", to read what the disk fault left on its disk");
   }
   if (why == Restart::kToReadCold) {
-    has_restarted_cold_ = true;
+    if (!std::exchange(has_restarted_cold_, true))
+      output.notes.emplace_back("restarting nodes one at a time, because their memory may hide a loss");
     kill.declared_grace = kill.declared_grace.value_or(kColdGrace);
-    output.steps.push_back("restarting " + name_nodes(kill.nodes) + ", to read the data without its memory");
+    output.steps.push_back("restarting " + name_nodes(kill.nodes));
   }
   // As with a random fault, nobody expects a cold restart to take effect.
   const DueFault due{{kill.clean ? "shutdown" : "kill", "", ""}, Duration(), /*random=*/has_restarted_cold_};

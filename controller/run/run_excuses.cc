@@ -50,6 +50,7 @@ void RunLoop::State::on(const NodeDeath& death) {
         output->notes.push_back(fmt::format("{}: {}", node_name(death.node), death.words));
       return;
     case Exit::kAfterTheChecks:
+      if (!death.outside) record_exit(kExitAtColdRead, death);
       return faults.crashed(death.node);
     case Exit::kByPlatform:
       return record_platform_end(death);

@@ -1,7 +1,9 @@
 #include "controller/verdict/assertions.h"
 
 #include "checkers/detail_members.h"
+#include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
+#include "controller/run/examiner/cold_reads.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -48,8 +50,14 @@ void tell_breaches(Finding& finding, const std::string& when) {
 
 }  // namespace
 
-std::optional<Finding> judge_assertions(const AssertionsSeen& seen) {
+std::optional<Finding> judge_assertions(AssertionsSeen seen, const HistoryTable& history) {
   if (seen.declared.empty() && seen.damaged.empty() && seen.unread.empty()) return std::nullopt;
+  std::size_t excused = 0;
+  for (const std::size_t line : nemesis_lines(history, "start-shutdown")) {
+    if (is_cold_restart(history.op(line)))
+      excused +=
+          std::erase_if(seen.breaches, [&](const auto& each) { return each.time > history.time(line); });
+  }
   std::vector<std::string> missed;
   for (const auto& [id, declared] : seen.declared) {
     if (!declared.is_met) missed.push_back(assertion_words(declared.message, declared.place));
@@ -65,7 +73,8 @@ std::optional<Finding> judge_assertions(const AssertionsSeen& seen) {
   }
   Finding finding{std::string(kAssertionsChecker),
                   Verdict::kValid,
-                  "nothing was broken among " + plural(seen.declared.size(), "assertion"),
+                  "nothing was broken among " + plural(seen.declared.size(), "assertion") +
+                      (excused > 0 ? ", before Ordeal's own restart of the nodes" : ""),
                   {},
                   Value::Map{{"assertions", std::ssize(seen.declared)},
                              {"broken", std::move(broken)},

@@ -35,8 +35,8 @@ struct AssertionsSeen {
   std::map<std::string, std::string> unread;  ///< why a node's assertions were skipped
 };
 
-/// None: no program has written anything.
-[[nodiscard]] std::optional<Finding> judge_assertions(const AssertionsSeen& seen);
+/// None: no program has written anything. It leaves out the breaches after the cold reads' first restart.
+[[nodiscard]] std::optional<Finding> judge_assertions(AssertionsSeen seen, const HistoryTable& history);
 
 /// Requires: it is the finding of judge_assertions.
 void time_breaches(const Finding& finding, std::vector<TimedAnomaly>& all);

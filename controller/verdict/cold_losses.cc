@@ -43,6 +43,15 @@ Value summarize_restarts(const HistoryTable& control) {
 }
 
 void judge_cold_losses(const RoundFacts& facts, Decision& decision) {
+  for (const std::size_t line : nemesis_lines(facts.history, kExitAtColdRead)) {
+    const Op exit = facts.history.op(line);
+    mark_excused(
+        "crashed",
+        fmt::format("{} exited with {}{}", detail_text(exit.value, "node"), detail_text(exit.value, "how"),
+                    exit.error.empty() ? "" : " (" + terminal_text(exit.error, 300) + ")"),
+        "Ordeal was restarting nodes after its last check. To test that, add a shutdown to the plan",
+        decision);
+  }
   // The line of a run before release 0.6 names no nodes, and only excuses.
   const std::vector<NodeId> nodes = restarts_before_loss(facts.history);
   if (nodes.empty()) return;

@@ -219,7 +219,7 @@ void add_share_probes(const RoundFacts& facts, std::vector<Excess>& all) {
     const bool is_open = StallTimes(facts.history).disturb(probe.time - limit, probe.time)
                              ? probe.value.find("fast") != nullptr
                              : !refuses_more(before, after);
-    if (is_open && after.served > 0 && refuses_clearly_more(before, after))
+    if (is_open && after.served > 0)
       all.push_back(
           {line, detail_text(probe.value, "node"), detail_text(probe.value, "f"), after, limit, probe.error});
   }
@@ -247,7 +247,7 @@ Comparison compare_exits(const Excess& excess, const Value& control) {
   const std::int64_t usual = detail_number(control.member("quiet").member("exits"), excess.node);
   const Duration length(detail_number(control, "length_ns"));
   return {!exits_far_more(excess, usual, length), excess.count.refused >= kAccusedExitsMin,
-          fmt::format("{} in {:.0f} s", plural(usual, "time"), length.seconds())};
+          fmt::format("exited {} in {:.0f} s", plural(usual, "time"), length.seconds())};
 }
 
 Comparison compare_errors(const Excess& excess, const Value& control) {
@@ -272,7 +272,7 @@ Comparison compare_errors(const Excess& excess, const Value& control) {
   return {is_usual && has_error_text(excess.error),
           !is_usual && !is_as_often(own) && !has_retries &&
               refuses_more(usual, excess.count, /*usual_deviations=*/2),
-          fmt::format("{} of {}", usual.refused, usual.all())};
+          fmt::format("refused {} of {}", usual.refused, usual.all())};
 }
 
 std::string excess_words(const RoundFacts& facts, const Excess& excess) {
@@ -343,8 +343,7 @@ void judge_quiet_time(const RoundFacts& facts, Decision& decision) {
       break;
     }
     const Comparison found = (excess.f.empty() ? compare_exits : compare_errors)(excess, control->value);
-    const std::string both = fmt::format("{}. Without faults, a fresh copy did so {}{}", what,
-                                         excess.f.empty() ? "" : "for ", found.words);
+    const std::string both = fmt::format("{}. Without faults, a fresh copy {}", what, found.words);
     if (found.is_explained) {
       explained.push_back(both);
     } else if (found.is_proven) {

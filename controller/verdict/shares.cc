@@ -5,6 +5,7 @@
 #include "checkers/simple/service.h"
 #include "checkers/simple/stall_times.h"
 #include "common/user_text.h"
+#include "controller/plan/system_kind.h"
 #include "controller/run/examiner/served_share.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/rounds.h"
@@ -23,7 +24,7 @@ void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder
   const Op probe = facts.history.op(line);
   const auto [before, after] = counts_of_share_probe(probe.value);
   // A control decides that, in quiet_time.cc.
-  if (after.served > 0 && !refuses_more(before, after) && refuses_clearly_more(before, after)) return;
+  if (after.served > 0 && !refuses_more(before, after) && system_kind(facts.plan).has_client_programs) return;
   const std::string what =
       fmt::format("{} served only {} of {} {} requests, but {} of {} before the first fault ({})",
                   detail_text(probe.value, "node"), after.served, after.all(), detail_text(probe.value, "f"),

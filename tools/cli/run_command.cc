@@ -327,7 +327,7 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       "hold real data.");
   command.add_flag("--no-control", options.no_control,
                    "Do not compare a symptom with a fresh copy without faults, and do not restart nodes to "
-                   "read them cold.");
+                   "find a loss that their memory hides.");
   command.add_flag(
       "--dry-run", options.dry_run,
       "Check the plan and list the faults that the environment supports, without starting a run.");

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 #include <iterator>
+#include <map>
 #include <set>
 
 namespace ordeal {
@@ -36,8 +37,9 @@ class UsualReply {
  public:
   UsualReply(const WriteReplies& replies, std::int64_t last_of_baseline) {
     for (const auto& [number, reply] : replies) {
-      if (number > last_of_baseline) break;
       const ReplyWords words = words_of_reply(reply);
+      for (const std::string& word : words) ++replies_with_[word];
+      if (number > last_of_baseline) continue;
       if (seen_.empty()) common_ = words;
       std::erase_if(common_, [&](const std::string& word) { return !words.contains(word); });
       seen_.insert(words.begin(), words.end());
@@ -52,7 +54,8 @@ class UsualReply {
     ReplyShape shape;
     std::ranges::set_difference(common_, words, std::inserter(shape.lacks, shape.lacks.end()));
     for (const std::string& word : words) {
-      if (!varies_ && !has_digit(word) && !seen_.contains(word)) shape.adds.insert(word);
+      const bool may_be_random = has_digit(word) || (varies_ && replies_with_.at(word) == 1);
+      if (!may_be_random && !seen_.contains(word)) shape.adds.insert(word);
     }
     return shape;
   }
@@ -60,6 +63,7 @@ class UsualReply {
  private:
   ReplyWords common_;
   ReplyWords seen_;
+  std::map<std::string, std::int64_t> replies_with_;  ///< The key is a word.
   bool varies_ = false;
 };
 

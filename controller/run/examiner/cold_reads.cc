@@ -1,5 +1,6 @@
 #include "controller/run/examiner/cold_reads.h"
 
+#include "checkers/detail_members.h"
 #include "common/op_errors.h"
 #include "controller/plan/stand_ins.h"
 
@@ -13,8 +14,15 @@ namespace {
 /// A run without a symptom may get longer by a tenth, or by 10 s. The last restart may outlast its budget.
 constexpr Duration kColdBudgetMin = seconds(7);
 constexpr Duration kColdRest = milliseconds(200);
+/// What the nodes have logged or asserted so far must arrive before the restarts, which excuse all that
+/// follows.
+constexpr Duration kLogsArriveWithin = milliseconds(400);
 
 }  // namespace
+
+bool is_cold_restart(const Op& event) {
+  return event.process == kNemesisProcess && detail_text(event.value, "restart") == "read-cold";
+}
 
 Op old_writes_gone(const std::vector<NodeId>& restarted, const std::string& loss) {
   Value::List names;
@@ -26,7 +34,7 @@ Op old_writes_gone(const std::vector<NodeId>& restarted, const std::string& loss
 std::vector<NodeId> ColdReads::suspects() const {
   if (plan_.control) return plan_.control->restarts;
   const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
-  if (!plan_.may_play_control || std::ranges::any_of(nodes_.all(), is_excused)) return {};
+  if (std::ranges::any_of(nodes_.all(), is_excused)) return {};
   const std::map<NodeId, bool>& struck = faults_.struck();
   // Any node in front of a struck one may have a cache. Among peers, each is read by itself.
   const bool is_hidden = std::ranges::any_of(
@@ -45,8 +53,11 @@ void ColdReads::begin(ColdSample sample, std::vector<NodeId> restarts, Monotonic
   if (sample.reads.empty() || sample.nodes.empty()) return;
   sample_ = std::move(sample);
   restarts_ = std::move(restarts);
+  if (!plan_.may_play_control && !plan_.control)
+    return give_up("only a run that may play a control restarts nodes for that");
   restarts_before_ = faults_.counts().restarts;
   restart_began_ = now;
+  rests_until_ = now + kLogsArriveWithin;
   deadline_ =
       now + (plan_.control ? (plan_.system.start_timeout + plan_.expect_recovery) * std::ssize(restarts_)
                            : std::max(kColdBudgetMin, plan_.time_limit / 12));
@@ -56,7 +67,7 @@ void ColdReads::give_up(std::string_view why) {
   const std::size_t read =
       restarted_.size() - (next_read_ < sample_.reads.size() && !restarted_.empty() ? 1 : 0);
   const std::vector<NodeId> left(restarts_.begin() + static_cast<std::ptrdiff_t>(read), restarts_.end());
-  tally_.leave_unchecked("durability", fmt::format("whether the memory of {} hides a loss, because {}. To "
+  tally_.leave_unchecked("cold-reads", fmt::format("whether the memory of {} hides a loss, because {}. To "
                                                    "check it, end the plan with a shutdown there",
                                                    name_nodes(left), why));
   restarts_.clear();
@@ -105,6 +116,13 @@ void ColdReads::ask(Now now, RunOutput& output) {
 void ColdReads::restart_next(MonotonicTime now, RunOutput& output) {
   if (sample_.reads.empty()) return give_up("no read stayed the same without a restart");
   if (restarted_.size() == restarts_.size()) {
+    // A cache may hide the loss for a while, and the run would then be accused of what its control has too.
+    if (plan_.control && !std::exchange(has_waited_, true)) {
+      rests_until_ = now + plan_.expect_recovery;
+      deadline_ = deadline_ + plan_.expect_recovery;
+      next_read_ = 0;
+      return;
+    }
     recorder_.append(make_op(kNemesisProcess, kColdRead, {}), now, output);
     return restarts_.clear();
   }

@@ -15,6 +15,11 @@ namespace ordeal {
 /// The `f` of the nemesis's lines: writes were gone after the examiner's clean restarts, or none were.
 inline constexpr std::string_view kOldWritesGone = "old-writes-gone";
 inline constexpr std::string_view kColdRead = "cold-read";
+/// The `f` of a line about a node that exited after the first of the cold reads' restarts.
+inline constexpr std::string_view kExitAtColdRead = "exit-at-cold-read";
+
+/// Whether the event asks for one of the cold reads' restarts.
+[[nodiscard]] bool is_cold_restart(const Op& event);
 
 /// `loss` says in words what is gone.
 [[nodiscard]] Op old_writes_gone(const std::vector<NodeId>& restarted, const std::string& loss);
@@ -60,6 +65,7 @@ class ColdReads : private ExaminerPart {
   std::vector<NodeId> restarted_;  ///< only grows
   std::uint64_t restarts_before_ = 0;
   MonotonicTime deadline_;
+  bool has_waited_ = false;  ///< a control reads once more, some time after its last restart
   // Since the latest restart.
   MonotonicTime restart_began_;
   std::size_t next_read_ = 0;

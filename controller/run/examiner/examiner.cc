@@ -335,10 +335,10 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
   }
   if (!health_asked_ && !share_.run_due(now, output)) return RoundRecovery::kOpen;
   if (share_.is_doubtful()) return share_.has_failed() ? RoundRecovery::kFailed : RoundRecovery::kUnproven;
-  if (!health_asked_ && health_.awaits_exit(at)) return RoundRecovery::kOpen;
   if (!std::exchange(health_asked_, true)) probe_health(at, output);
   if (health_.is_probing() || !serves) return RoundRecovery::kOpen;
   if (health_.last_probe_failed()) return RoundRecovery::kFailed;
+  if (health_.awaits_exit(at)) return RoundRecovery::kOpen;
   return invariant_.run_after_heal(at) ? RoundRecovery::kRecovered : RoundRecovery::kOpen;
 }
 
@@ -388,8 +388,8 @@ bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
 }
 
 bool Examiner::reads_cold() const {
-  return (plan_.may_play_control || plan_.control) && system_kind(plan_).has_client_programs &&
-         examiner_watches_load(plan_) && !has_own_workload(plan_) && !workload_.follows_clients();
+  return system_kind(plan_).has_client_programs && examiner_watches_load(plan_) && !has_own_workload(plan_) &&
+         !workload_.follows_clients();
 }
 
 void Examiner::keep_for_cold_reads(const ExaminerClients::Reply& reply) {

@@ -117,7 +117,7 @@ void doubt_error_replies(const RoundFacts& facts, const Footprints& footprints, 
     constexpr const char* kAdvice =
         "If that is a refusal, make `write` fail then, for example by adding `| grep -q WORD` with a word "
         "that "
-        "only a success has. If it is a promise, add `acknowledged: [WORD]` to `commands`, with a word of it";
+        "only a success has. If it is a success, add `acknowledged: [WORD]` to `commands`, with a word of it";
     decision.vacuous.emplace(decision.vacuous.begin(), "error-replies",
                              fmt::format("{}{}. {}", what, replies, kAdvice));
     // An invalid run loses its reasons for being vacuous.

@@ -45,12 +45,10 @@ Value::Map summarize_commands(const Plan& plan, const HistoryTable& control) {
 }
 
 Value::Map summarize_control(const Plan& plan, const HistoryTable& control) {
-  // A load that only precedes the restarts is too short to show anything else.
-  const bool repeats_load = plan.control.value().length > Duration();
-  Value::Map summary = repeats_load && uses_commands(plan) ? summarize_commands(plan, control) : Value::Map();
+  Value::Map summary = uses_commands(plan) ? summarize_commands(plan, control) : Value::Map();
   summary["operations"] = std::ssize(control.operations());
   summary["length_ns"] = report::last_time(control).ns();
-  if (repeats_load && control.find_name(kControlEnded)) summary["quiet"] = summarize_quiet_time(control);
+  if (control.find_name(kControlEnded)) summary["quiet"] = summarize_quiet_time(control);
   if (Value restart = summarize_restarts(control); !restart.is_nil()) summary["restart"] = std::move(restart);
   return summary;
 }
@@ -168,9 +166,7 @@ bool control_explains(const RoundFacts& facts, Duration from, std::size_t line) 
 
 void judge_control(const RoundFacts& facts, Decision& decision) {
   const std::optional<Op> control = control_of(facts.history);
-  if (!control || !uses_commands(facts.plan) ||
-      (control->error.empty() && control->value.find("places") == nullptr))
-    return;
+  if (!control || !uses_commands(facts.plan)) return;
   const std::vector<std::string> symptoms = symptoms_of_control(facts, control->value);
   if (!symptoms.empty()) {
     // The examiner gave these reasons while it took a fault for the cause.

@@ -4,6 +4,7 @@
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/stall_times.h"
 #include "controller/plan/system_kind.h"
+#include "controller/run/examiner/cold_reads.h"
 #include "controller/run/examiner/round_reads.h"
 #include "controller/verdict/commands/command_doubts.h"
 #include "controller/verdict/commands/control.h"
@@ -119,11 +120,10 @@ std::optional<Plan> plan_control(const RoundFacts& facts, const Decision& decisi
     std::ranges::copy(excess_times(facts), std::back_inserter(times));
     control.restarts = restarts_before_loss(facts.history);
   }
-  if (times.empty() && control.restarts.empty()) return std::nullopt;
-  if (times.empty()) {
-    control.operations = kControlSpareWrites * facts.plan.nodes;
-    return with_control(facts.plan, std::move(control));
-  }
+  // Data may expire, so the fresh copy must get as old as the run was.
+  if (!control.restarts.empty())
+    times.push_back(facts.history.time(nemesis_lines(facts.history, kOldWritesGone).front()));
+  if (times.empty()) return std::nullopt;
   const Duration until = std::max(std::ranges::max(times), load->from);
   const auto is_early = [&](const OperationRow& row) { return facts.history.time(row.invoke) <= until; };
   control.length = (until - load->from) * 11 / 10 + kControlSpareTime;

@@ -40,6 +40,10 @@ class LogExcuse : public testing::Test {
     complete(make_op(kNemesisProcess, "stop-disk", {},
                      Value::Map{{"fault", 1}, {"measured", Value::Map{{"totals", totals}}}}));
   }
+  void restart_cold() {
+    std::ofstream(top_ / "nodes/n1/output.log") << "ready\n";
+    marker_(make_op(kNemesisProcess, "start-shutdown", {}, Value::Map{{"restart", "read-cold"}}));
+  }
   void serve() { complete(make_op(ProcessId(0), "read", "x", {})); }
   [[nodiscard]] Verdict verdict() const {
     std::filesystem::copy_file(top_ / "app.log", top_ / "nodes/n1/app.log.1");
@@ -81,6 +85,19 @@ TEST_F(LogExcuse, EndsWithTheHealAtANodeWithoutClients) {
   heal();
   EXPECT_EQ(verdict(), Verdict::kValid);
   log("panic: bad index");
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+}
+
+TEST_F(LogExcuse, CoversAllThatFollowsAColdRestart) {
+  restart_cold();
+  serve();
+  log("panic: lost the database");
+  EXPECT_EQ(verdict(), Verdict::kValid);
+}
+
+TEST_F(LogExcuse, CoversNothingBeforeAColdRestart) {
+  log("panic: lost the database");
+  restart_cold();
   EXPECT_EQ(verdict(), Verdict::kInvalid);
 }
 

@@ -3,6 +3,7 @@
 
 #include "controller/campaign/finish.h"
 #include "controller/run/commands/command_terms.h"
+#include "controller/store/run_json.h"
 #include "controller/verdict/commands/refusals.h"
 #include "tests/controller/verdict/model_shop.h"
 #include "tests/controller/verdict/virtual_run.h"
@@ -147,6 +148,15 @@ TEST(Evidence, ABusyMachineIsNotBlamedForAPageOrAQuota) {
     scenario.is_busy = true;
     EXPECT_EQ(outcome_of_shop(run_shop(scenario, seed).verdict), "vacuous without-faults") << seed;
   }
+}
+
+TEST(Evidence, AnExcusedOutageStaysInTheVerdictWithItsExcuse) {
+  const ShopScenario scenario = draw_shop(Trait::kQuota, 1);
+  const campaign::RunResult run = run_shop(scenario, 1);
+  ASSERT_FALSE(run.verdict.excused.empty());
+  EXPECT_EQ(run.verdict.excused.front().why, "this also happens without faults");
+  EXPECT_EQ(report::parse_verdict(report::print_verdict(run.verdict))->excused, run.verdict.excused);
+  EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
 }
 
 TEST(Evidence, TheTimeLimitDoesNotCutTheWaitOnABusyMachine) {

@@ -118,7 +118,7 @@ ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duratio
     return shop_reply(R"({"data": null, "errors": [{"message": "no database"}]})");
   }
   if (has(Trait::kRefusesInOtherWords) && runs(asked, now) && !serves)
-    return shop_reply(R"({"data": "später", "errors": []})");
+    return shop_reply(R"({"data": "queued", "errors": [], "slug": "später"})");
   if (has(Trait::kBreaksPromise) && runs(asked, now) && !serves)
     return shop_reply(R"({"data": "will follow"})");
   return serves ? write(number, now) : refusal;
@@ -141,6 +141,11 @@ ModelAnswer ModelShop::write(std::int64_t number, Duration now) {
     return shop_refusal(503, now);
   jobs_.push_back(orders_.emplace_back(number));
   if (is_full_) unsaved_.push_back(number);
+  // A random word makes each usual reply a new one.
+  std::string slug = std::to_string(number);
+  for (char& digit : slug) digit = static_cast<char>(digit - '0' + 'a');
+  if (has(Trait::kRefusesInOtherWords))
+    return shop_reply(fmt::format(R"({{"data": "queued", "errors": [], "slug": "{}"}})", slug));
   return shop_reply(suffers(Trait::kLosesWithWarning) ? R"({"data": "queued", "errors": ["cold cache"]})"
                                                       : R"({"data": "queued", "errors": []})");
 }

@@ -110,7 +110,8 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
       !std::exchange(client_has_died_, true))
     return {Kind::kClientDies};
   const NodeId shard = design == Design::kRouter && node != NodeId(1) ? node : kNoNode;
-  std::optional<Value> result = data_.execute(request, shard, now, scenario_.lag);
+  const Duration lag = has_lost_cache_ ? Duration() : scenario_.lag;
+  std::optional<Value> result = data_.execute(request, shard, now, lag);
   if (!result) return line("fail", "error", "mismatch");
   data_.acknowledge(request);
   has_changed_ = has_changed_ || (changes && !bug_since_);
@@ -140,7 +141,10 @@ void ModelStore::restart(const FaultSpec& spec, const std::string& why, Duration
   // Neither loss may accuse anybody.
   if (why == "failed-round" || (why.starts_with("read-") && scenario_.stops_slowly))
     data_.roll_back(Duration(), now);
-  if (why == "read-cold" && is_active(Bug::kCacheHidesLoss)) data_.roll_back(Duration(), now);
+  if (why == "read-cold" && is_active(Bug::kCacheHidesLoss)) {
+    data_.roll_back(Duration(), now);
+    has_lost_cache_ = true;
+  }
   is_cured_ = is_cured_ || why == "failed-round";
 }
 

@@ -73,6 +73,7 @@ class ModelStore final : public ModelSystem {
   Rng rng_;
   bool load_began_ = false;
   bool in_final_reads_ = false;
+  bool has_lost_cache_ = false;
   bool is_cured_ = false;
   std::optional<Duration> first_fault_;
   std::int64_t worker_restarts_ = 0;

@@ -101,5 +101,14 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
   EXPECT_GE(invalid * 10, broken * 9);
 }
 
+TEST(Verdict, AControlWaitsUntilACacheShowsThatARestartLosesData) {
+  constexpr std::uint64_t kSeed = 7176;
+  const Scenario scenario = draw_scenario(kSeed);
+  ASSERT_TRUE(scenario.design == Design::kCache && scenario.stops_slowly);
+  const report::VerdictRecord record = run_virtually(scenario, kSeed).result.verdict;
+  EXPECT_EQ(record.verdict, RunVerdict::kValid);
+  EXPECT_EQ(std::ranges::count(record.unchecked, "durability", &Unchecked::code), 1);
+}
+
 }  // namespace
 }  // namespace ordeal::testing
