@@ -13,6 +13,7 @@
 #include "common/user_text.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/examiner/entry_nodes.h"
+#include "controller/run/examiner/served_share.h"
 #include "controller/run/parts.h"
 #include "controller/timeline/events.h"
 
@@ -96,6 +97,7 @@ std::vector<Window> calms_after(const RoundFacts& facts, const FaultRecord& firs
 struct DamageOutage {
   std::string kind;
   Unserved time;
+  bool is_refused_for_good = false;  ///< It has not ended, and its last request was refused at once.
 };
 
 /// The earliest one.
@@ -108,6 +110,9 @@ std::optional<DamageOutage> find_damage_outage(const RoundFacts& facts, const Fa
     };
     if (std::ranges::none_of(rows, served_before)) continue;
     const Service service(history, rows);
+    const bool is_last_fast =
+        !is_served(history, rows.back().complete) &&
+        history.time(rows.back().complete) < history.time(rows.back().invoke) + kSlowRefusal;
     for (const Window calm : calms_after(facts, damage)) {
       for (const Unserved& time : service.longer_than(longest_recovery(facts), calm)) {
         const auto is_refused_by_other = [&](const OperationRow& row) {
@@ -116,7 +121,7 @@ std::optional<DamageOutage> find_damage_outage(const RoundFacts& facts, const Fa
         };
         if (std::ranges::count_if(rows, is_refused_by_other) >= kDamageRequestsMin &&
             (!first || time.from < first->time.from))
-          first = DamageOutage{kind, time};
+          first = DamageOutage{kind, time, !time.answered && is_last_fast};
       }
     }
   }
@@ -214,6 +219,7 @@ std::optional<Op> control_damage(const RoundFacts& facts, const PlayControl& pla
                    {"f", outage->kind},
                    {"from", outage->time.from.ns()},
                    {"to", outage->time.to.ns()}};
+  if (outage->is_refused_for_good) value["fast"] = true;
   const Result<Plan> plan = plan_damage_control(facts, damage, outage->time.from + longest_recovery(facts));
   const Result<HistoryTable> control = plan.ok() ? play(*plan) : plan.error();
   const Status counted =
@@ -274,6 +280,8 @@ void judge_damage(const RoundFacts& facts, Decision& decision) {
           "expect.recovery",
           what, damaged, served, requests);
       FindingBuilder builder("damage");
+      // A busy machine delays a recovery, but the control ran on it too, and had no such error.
+      if (line.value.find("fast") != nullptr) builder.note(kBeyondStalls, true);
       accuse(builder, "kind-not-recovered",
              {{std::min(report::first_event_from(facts.history, from), position), std::nullopt, why}}, why);
       decision.findings.push_back(std::move(builder).finish(""));

@@ -121,9 +121,8 @@ void excuse_outages(const RoundFacts& facts, Decision& decision) {
     return true;
   };
   for (auto finding = decision.findings.begin(); finding != decision.findings.end();) {
-    // That one has been compared with the control already.
     const bool has_changed =
-        finding->checker != kQuietTimeChecker && std::erase_if(finding->witnesses, is_excused) > 0;
+        finding->details.find(kBeyondStalls) == nullptr && std::erase_if(finding->witnesses, is_excused) > 0;
     if (has_changed && !finding->witnesses.empty()) {
       finding->why = finding->witnesses.front().why;
       drop_excused_details(facts, *finding);

@@ -332,6 +332,7 @@ void judge_quiet_time(const RoundFacts& facts, Decision& decision) {
   const std::optional<Op> control = control_of(facts.history);
   const bool can_compare = control && control->value.find("quiet") != nullptr;
   FindingBuilder builder(kQuietTimeChecker);
+  builder.note(kBeyondStalls, true);
   std::vector<std::string> explained;
   for (const Excess& excess : excesses_of(facts)) {
     const std::string what = excess_words(facts, excess);

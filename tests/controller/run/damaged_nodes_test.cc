@@ -28,6 +28,7 @@ struct DamagedRun {
   Script script;
   Script control;
   bool may_play_control = true;
+  bool is_stalled = false;
   int controls = 0;
 
   DamagedRun() {
@@ -53,6 +54,14 @@ struct DamagedRun {
       EXPECT_TRUE(check_plan(asked).ok());
       return HistoryTable(drive(asked, 1, control).history);
     };
+    if (is_stalled) {
+      const auto later = std::ranges::find_if(ran.history, [](const Op& op) { return op.time > seconds(6); });
+      Op stall = make_op(kNemesisProcess, "stalled", {}, Value::Map{{"ns", seconds(3).ns()}});
+      stall.time = later->time;
+      ran.history.insert(later, stall);
+      for (std::size_t i = 0; i < ran.history.size(); ++i)
+        ran.history[i].index = static_cast<std::int64_t>(i);
+    }
     HistoryTable history(ran.history);
     if (const auto line = verdict::control_damage({plan, history, evidence.info}, play)) {
       EXPECT_TRUE(history.add(*line).ok());
@@ -72,6 +81,16 @@ TEST(DamagedNodes, TheOthersMustDoAsWellAsWhenThatNodeIsDown) {
   EXPECT_EQ(decision.verdict, RunVerdict::kInvalid);
   EXPECT_THAT(decision.findings.at(0).why, HasSubstr("In a control with n3 merely down"));
   EXPECT_EQ(decision.rounds.at(0).outcome, report::RoundOutcome::kFailed);
+}
+
+TEST(DamagedNodes, AStallExcusesTimeoutsButNoLastingRefusal) {
+  DamagedRun run;
+  run.is_stalled = true;
+  run.script.swallows = is_in_long_silence;
+  EXPECT_EQ(run.decide().verdict, RunVerdict::kVacuous);
+  run.script.swallows = nullptr;
+  run.script.full_from = seconds(3);
+  EXPECT_THAT(run.decide().findings.at(0).why, HasSubstr("In a control with n3 merely down"));
 }
 
 TEST(DamagedNodes, OthersThatNeedThatNodeAreNotAccused) {
