@@ -89,7 +89,8 @@ ModelAnswer ModelStore::answer(const ModelRequest& request, NodeId asked, Durati
   if (design == Design::kPrimary && node != primary_) return line("fail", "error", "not_leader");
   if ((scenario_.is_starved && load_began_) || (is_active(Bug::kServesSome) && rng_.chance(5, 8)))
     return line("fail", "error", "busy");
-  if ((is_active(Bug::kServesMost) || (scenario_.errs_later && now > kAfterBaseline)) &&
+  const bool is_spared = scenario_.errs_only_under_load && now > scenario_.plan.time_limit - seconds(2);
+  if (((is_active(Bug::kServesMost) && !is_spared) || (scenario_.errs_later && now > kAfterBaseline)) &&
       ++nodes_.at(node).late_requests % kErrEvery == 0)
     return line("fail", "error", "connection is closed");
   // A cache may hide the loss, and the other workloads may not show it.

@@ -144,6 +144,7 @@ void draw_circumstances(Scenario& scenario, Rng& rng) {
   scenario.recycles = bug == Bug::kNone && rng.chance(1, 12);
   if (bug == Bug::kServesMost || bug == Bug::kExitsAgainAndAgain || scenario.errs_later || scenario.recycles)
     plan.time_limit += plan.expect_recovery + seconds(20);
+  scenario.errs_only_under_load = bug == Bug::kServesMost && !plan.client.retry && rng.chance(1, 2);
   if (bug == Bug::kExitsAgainAndAgain && rng.chance(1, 3)) {
     draw_rounds(scenario, rng);
     plan.time_limit = seconds(60);

@@ -55,14 +55,15 @@ struct Scenario {
   bool has_status = true;
   bool refuses_at_once = true;  ///< else a node that cannot serve is silent
   bool exits_at_disk_faults = false;
-  bool aborts = false;          ///< some transactions, as if they had a conflict
-  bool stops_slowly = false;    ///< and loses its data if it is killed meanwhile
-  bool exits_late = false;      ///< after the heal of a full disk
-  bool is_starved = false;      ///< it serves the examiner at the start, but never the load
-  bool stalls = false;          ///< the whole machine stands still after the last heal
-  bool errs_later = false;      ///< at one request in ten after the baseline, with or without faults
-  bool recycles = false;        ///< it exits every 4 s after the baseline, with or without faults
-  bool has_idle_fault = false;  ///< the first round's is not verified
+  bool aborts = false;                ///< some transactions, as if they had a conflict
+  bool stops_slowly = false;          ///< and loses its data if it is killed meanwhile
+  bool exits_late = false;            ///< after the heal of a full disk
+  bool is_starved = false;            ///< it serves the examiner at the start, but never the load
+  bool stalls = false;                ///< the whole machine stands still after the last heal
+  bool errs_later = false;            ///< at one request in ten after the baseline, with or without faults
+  bool errs_only_under_load = false;  ///< with kServesMost, so that the examiner's last requests see nothing
+  bool recycles = false;              ///< it exits every 4 s after the baseline, with or without faults
+  bool has_idle_fault = false;        ///< the first round's is not verified
 
   [[nodiscard]] std::size_t bug_fault() const { return plan.random_faults ? 2 : plan.fault_events.size(); }
 };
