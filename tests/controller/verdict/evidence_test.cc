@@ -159,6 +159,14 @@ TEST(Evidence, AnExcusedOutageStaysInTheVerdictWithItsExcuse) {
   EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
 }
 
+TEST(Evidence, AHalfDoneWriteOfUnknownOutcomeDiffersAndFailsNoRound) {
+  const report::VerdictRecord record = run_shop(draw_shop(Trait::kLeavesOrders, 1), 1).verdict;
+  EXPECT_EQ(record.verdict, report::RunVerdict::kValid);
+  EXPECT_TRUE(std::ranges::any_of(record.rounds, [](const report::RoundResult& round) {
+    return std::ranges::count(round.anomalies, "differs", &report::RoundAnomaly::code) > 0;
+  }));
+}
+
 TEST(Evidence, TheTimeLimitDoesNotCutTheWaitOnABusyMachine) {
   ShopScenario scenario = draw_shop(Trait::kLeaksPool, 1);
   scenario.plan.random_faults->role = "db";

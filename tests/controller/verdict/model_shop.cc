@@ -47,7 +47,7 @@ void draw_shop_faults(ShopScenario& scenario, Rng& rng) {
       trait == Trait::kInMemory || trait == Trait::kOnlyLogsFullDisk || trait == Trait::kFullDiskWipesAll;
   const bool needs_schedule = needs_disk || trait == Trait::kExpiringLogin ||
                               trait == Trait::kLosesBeforePage || trait == Trait::kOneEntryMisses ||
-                              trait == Trait::kCacheHidesLoss;
+                              trait == Trait::kCacheHidesLoss || trait == Trait::kLeavesOrders;
   if (needs_outage || scenario.is_busy || (!needs_schedule && rng.chance(1, 2))) {
     RandomFaults& random = plan.random_faults.emplace();
     random.kinds = {"kill"};
@@ -119,6 +119,7 @@ ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duratio
   }
   if (has(Trait::kRefusesInOtherWords) && runs(asked, now) && !serves)
     return shop_reply(R"({"data": "queued", "errors": [], "slug": "später"})");
+  if (has(Trait::kLeavesOrders) && runs(asked, now) && !serves) orders_.push_back(number);
   if (has(Trait::kBreaksPromise) && runs(asked, now) && !serves)
     return shop_reply(R"({"data": "will follow"})");
   return serves ? write(number, now) : refusal;

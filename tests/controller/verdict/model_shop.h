@@ -26,11 +26,12 @@ enum class Trait : std::uint8_t {
   kCappedTable,
   kErrorIn200,  ///< one of those writes arrives nevertheless
   kRefusesInOtherWords,
-  kWarmsUp,     ///< it refuses every second write for a while
-  kBacksOff,    ///< the worker doubles its pause, up to a minute
-  kLateOnce,    ///< on a busy machine
-  kAlwaysLate,  ///< the same
-  kInMemory,    ///< it promises no durability
+  kWarmsUp,       ///< it refuses every second write for a while
+  kBacksOff,      ///< the worker doubles its pause, up to a minute
+  kLateOnce,      ///< on a busy machine
+  kAlwaysLate,    ///< the same
+  kInMemory,      ///< it promises no durability
+  kLeavesOrders,  ///< a refused write leaves an order without an invoice
   // Of broken ones.
   kLosesJobs,
   kLosesWithWarning,  ///< and all its replies state an error

@@ -60,6 +60,11 @@ std::string mistake_in_table(const Scenario& scenario, const VirtualRun& run) {
   return {};
 }
 
+bool lacks_passed_round(const report::VerdictRecord& record) {
+  return record.verdict == RunVerdict::kValid && !record.rounds.empty() &&
+         std::ranges::count(record.rounds, report::RoundOutcome::kPassed, &report::RoundResult::outcome) == 0;
+}
+
 std::string outcome_words(const VirtualRun& run) {
   const report::VerdictRecord& verdict = run.result.verdict;
   const bool is_vacuous = verdict.verdict == RunVerdict::kVacuous;
@@ -89,6 +94,7 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
         describe_scenario(scenario), verdict.findings.empty() ? "" : verdict.findings.front().why);
     EXPECT_EQ(mistake_in_table(scenario, run), "")
         << "seed " << seed << ": " << scenario.plan.workload.name << ", " << describe_scenario(scenario);
+    EXPECT_FALSE(lacks_passed_round(verdict)) << "seed " << seed;
     outcomes[outcome_words(run)].push_back(seed);
     broken += run.truth == Truth::kBroken ? 1 : 0;
     invalid += run.truth == Truth::kBroken && verdict.verdict == RunVerdict::kInvalid ? 1 : 0;
