@@ -94,7 +94,8 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
         describe_scenario(scenario), verdict.findings.empty() ? "" : verdict.findings.front().why);
     EXPECT_EQ(mistake_in_table(scenario, run), "")
         << "seed " << seed << ": " << scenario.plan.workload.name << ", " << describe_scenario(scenario);
-    EXPECT_FALSE(lacks_passed_round(verdict)) << "seed " << seed;
+    // Independent nodes have no traffic that a partition could cut, and their system.yaml says so.
+    EXPECT_FALSE(lacks_passed_round(verdict) && !scenario.plan.system.independent_nodes) << "seed " << seed;
     outcomes[outcome_words(run)].push_back(seed);
     broken += run.truth == Truth::kBroken ? 1 : 0;
     invalid += run.truth == Truth::kBroken && verdict.verdict == RunVerdict::kInvalid ? 1 : 0;
