@@ -87,7 +87,7 @@ class Evidence(FolderTest):
         full = {"at": "200ms", "for": "500ms", "fault": "disk", "shape": "full"}
         self.describe(node=node(script, logs=["/tmp/toy.log"], forbidden_lines=["broken"]),
                       plan={"time_limit": "2s", "faults": {"events": [full]}})
-        self.finish(self.start_run(), 0, "that a disk fault excuses")
+        self.finish(self.start_run(), 0, "that a disk fault or Ordeal's own restart excuses")
 
     def test_a_client_program_that_dies_is_vacuous(self):
         code = """def change(op, answer):

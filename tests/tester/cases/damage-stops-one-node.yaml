@@ -2,7 +2,7 @@
 # expect: valid
 # says: routes on n[23]
 # says: the data on n[23], which stopped with damaged files
-# says: except for 1 that a disk fault excuses
+# says: except for 1 that a disk fault or Ordeal's own restart excuses
 version: 1
 seed: 1
 system: {folder: ../life-cycle}
