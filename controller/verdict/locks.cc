@@ -122,6 +122,12 @@ Drought follow_lock(const RoundFacts& facts, const LockOperations& operations, D
     if (!streak || *streak <= covered_until) streak = asked;
     if (asked <= *streak + facts.plan.expect_recovery || absent_at < *drought.free_since) continue;
     if (report::may_have_unlisted_fault(history, asked)) break;
+    // A busy machine may delay the end of a lease, but it does not explain refusals that never end.
+    const auto is_later_grant = [&](const OperationRow& other) {
+      return other.invoke > row.invoke && history.f_text(other.invoke) == "acquire" &&
+             outcome_of(history, other) == OpType::kOk;
+    };
+    if (std::ranges::none_of(operations, is_later_grant)) builder.note(kBeyondStalls, true);
     accuse(builder, "lock-not-recovered",
            {{row.invoke, row.complete, "it was refused, and nobody held the lock"}},
            fmt::format("the lock {} was refused from {:.1f} s on for more than {} (expect.recovery), "

@@ -68,8 +68,9 @@ void add_hinted(Witness witness, const std::string& hint, Finding& finding);
 void judge_platform_ends(const RoundFacts& facts, Decision& decision);
 
 // outage_excuses.cc
-/// A finding with this detail has been compared with a control, so no stall of Ordeal excuses it.
-inline constexpr const char* kBeyondStalls = "compared_with_control";
+/// No stall of Ordeal excuses a finding with this detail. It is about refusals that were fast, and that a
+/// control lacks or that never ended.
+inline constexpr const char* kBeyondStalls = "beyond_stalls";
 /// Makes the run vacuous, once. `what` completes "... which may be why".
 void blame_stall(const std::string& what, Decision& decision);
 /// When the time to recover began. Requires: it is the witness of an outage, and is shown in the history.

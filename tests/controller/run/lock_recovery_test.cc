@@ -77,6 +77,14 @@ TEST_F(LockRecovery, TheLimitStartsWhenTheHolderHasReleasedIt) {
   EXPECT_EQ(anomaly_of(decide().findings.front()), "lock-not-recovered");
 }
 
+TEST_F(LockRecovery, AStallCanExplainOnlyRefusalsThatEnd) {
+  kill();
+  refuse(20);
+  EXPECT_NE(decide().findings.at(0).details.find(kBeyondStalls), nullptr);
+  call("acquire", 1, OpType::kOk);
+  EXPECT_EQ(decide().findings.at(0).details.find(kBeyondStalls), nullptr);
+}
+
 TEST_F(LockRecovery, ALeaseRunsOnWithoutItsHolderAndMayBeginAgainAtTheHeal) {
   call("acquire", 1, OpType::kOk, Value::Map{{"validity", seconds(20).ns()}});
   refuse(10);
