@@ -28,7 +28,7 @@ bool last_panic_was_bad_access(const std::string& log) {
 }  // namespace
 
 bool exit_shows_bad_access(std::int64_t exit_code, const std::string& log) {
-  if (exit_code == kGoPanicExitCode) return last_panic_was_bad_access(log);
+  if (exit_code == supervisor::kGoPanicExitCode) return last_panic_was_bad_access(log);
   return exit_code == 128 + SIGSEGV || exit_code == 128 + SIGBUS;
 }
 

@@ -10,9 +10,7 @@
 
 namespace ordeal::env {
 
-using supervisor::kGoPanicExitCode;
-
-/// `log` is the path of the node's log. It is read only for kGoPanicExitCode.
+/// `log` is the path of the node's log. It is read only for supervisor::kGoPanicExitCode.
 [[nodiscard]] bool exit_shows_bad_access(std::int64_t exit_code, const std::string& log);
 
 }  // namespace ordeal::env

@@ -73,6 +73,7 @@ std::vector<Cover> covers_of(const RoundFacts& facts, const LockOperations& oper
     if (!hold->second.is_certain) hold->second.absent_at = invoke.time;
   }
   std::vector<Cover> covers;
+  covers.reserve(holds.size());
   for (const auto& [owner, hold] : holds) covers.push_back(hold);
   // A server may begin all leases anew after a fault, or wait them out.
   for (const FaultRecord& fault : report::faults_of(history, /*with_restarts=*/true)) {

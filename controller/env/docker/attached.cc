@@ -185,7 +185,8 @@ std::vector<Cluster::Death> AttachedCluster::deaths() {
     }
     death.outside = by_signal || end->exit_code == 0;
     const std::string log = log_of(static_cast<std::size_t>(target - targets_.begin()), "node");
-    if (end->exit_code != kGoPanicExitCode || keep_output(engine_, target->id, log, started_).ok())
+    if (end->exit_code != supervisor::kGoPanicExitCode ||
+        keep_output(engine_, target->id, log, started_).ok())
       death.bad_access = exit_shows_bad_access(end->exit_code, log);
     death.how = end->exit_code == kKilledExitCode ? "signal 9 (SIGKILL)"
                                                   : fmt::format("exit code {}", end->exit_code);

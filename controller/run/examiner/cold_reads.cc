@@ -44,7 +44,7 @@ std::vector<NodeId> ColdReads::suspects() const {
     if (!is_stand_in(plan_, node) && (is_hidden || (struck.contains(node) && struck.at(node))))
       nodes.push_back(node);
   }
-  std::ranges::stable_partition(nodes, [&](NodeId node) { return nodes_.at(node).is_entry; });
+  std::stable_partition(nodes.begin(), nodes.end(), [&](NodeId node) { return nodes_.at(node).is_entry; });
   return nodes;
 }
 

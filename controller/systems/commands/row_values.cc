@@ -32,8 +32,9 @@ void add_members(const std::string& column, const Value& value, int depth, std::
   }
   for (const auto& [name, member] : *members) {
     // The members of a map by ids are one column.
-    const std::string own = guesses::is_id_of_member(name) ? guesses::pattern_of(name) : name;
-    add_members((column.empty() ? "" : column + ".") + own, member, depth + 1, cells);
+    std::string path = column.empty() ? "" : column + ".";
+    path += guesses::is_id_of_member(name) ? guesses::pattern_of(name) : name;
+    add_members(path, member, depth + 1, cells);
   }
 }
 

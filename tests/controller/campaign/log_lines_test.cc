@@ -3,6 +3,7 @@
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/round_logs.h"
 #include "tests/support/program.h"
+#include "workloads/workload.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

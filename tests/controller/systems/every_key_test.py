@@ -274,7 +274,8 @@ class RolesAndSteps(SystemTest):
 
     def test_processes_that_exit_on_purpose_start_again(self):
         for name, code in ("once", 75), ("again", 3):
-            self.assertRegex(self.depot.read("nodes/node-1.log"), rf"(?m)^ordeal-supervisor: {name} .* {code}\b")
+            self.assertRegex(self.depot.read("nodes/node-1.log"),
+                             rf"(?m)^ordeal-supervisor: {name} .* {code}\b")
 
     def test_the_verdict_has_the_faults_the_logs_and_what_the_checker_left_out(self):
         verdict = json.loads(self.depot.read("verdict.json"))
