@@ -23,7 +23,7 @@ Status PodCluster::follow_services(const Settings& settings) {
     if (Status listed = entry_->wait_until(kPodStartLimit, [] { return Status(); }); !listed.ok())
       return listed;
   }
-  if (options_.plan != nullptr && has_changes(*options_.plan) && options_.plan->expect_lossless != false) {
+  if (options_.plan != nullptr && has_changes(*options_.plan)) {
     std::vector<std::string> entries;
     for (const Node& node : release_nodes()) {
       if (node.gets_requests) entries.push_back(node.pod);

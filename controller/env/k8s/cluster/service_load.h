@@ -53,7 +53,7 @@ class ServiceLoad {
   void take_answer(const HttpAnswer& answer, bool went);
 
   const std::string run_;
-  std::string problem_ = "the plan does not count them";
+  std::string problem_ = "the plan has no planned change";
   std::vector<std::string> names_;
   Duration recovery_;
   std::optional<os::Process> process_;
