@@ -3,6 +3,7 @@ ordeal_library(node_contract
   HEADERS log_replica.h node_list.h protocol.h signer.h store.h
   DEPS ordeal::common)
 
+add_subdirectory(identity)
 add_subdirectory(kv)
 add_subdirectory(raft)
 add_subdirectory(multipaxos)

@@ -3,6 +3,7 @@
 // output of a step, hands committed entries to the host, and answers requests.
 
 #include "common/replay_window.h"
+#include "node/identity/identity.h"
 #include "node/protocol.h"
 
 #include <fmt/format.h>
@@ -39,6 +40,8 @@ struct LogReplicaConfig {
   NodeId self;
   /// Voters of a cluster that is born; used only when the store is empty. Empty: this node waits to be added.
   std::vector<NodeId> voters;
+  std::vector<NodeId> peers;  ///< as in IdentityConfig
+  bool damaged = false;       ///< as in IdentityConfig
 
   Duration election_timeout = milliseconds(1000);  ///< timeouts are drawn in [1, 2) of it (Raft thesis 9.1)
   Duration heartbeat = milliseconds(100);          ///< less than half of election_timeout
@@ -58,6 +61,8 @@ struct LogReplicaConfig {
   std::uint64_t cache_bytes_max = 32 * 1024 * 1024;  ///< recent entries kept in memory
 
   std::vector<std::string> plants;  ///< ids of the core's all_plants()
+
+  [[nodiscard]] IdentityConfig identity() const { return {self, voters, peers, damaged, heartbeat}; }
 };
 
 template <class Config>
@@ -98,8 +103,9 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
     LogIndex index;
   };
 
-  LogReplica(Config config, Batch first_writes, LogIndex applied, Rng& rng)
+  LogReplica(Config config, Identity identity, Batch first_writes, LogIndex applied, Rng& rng)
       : config_(std::move(config)),
+        identity_(std::move(identity)),
         batch_(std::move(first_writes)),
         handed_out_(applied),
         executed_(applied),
@@ -126,10 +132,30 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
       replies_.clear();
     }
     flush_replies(send);
-    if (!batch_.empty()) out_.writes.push_back({++issued_, std::exchange(batch_, {})});
     out_.next_wake = next_wake;
+    if (!failed_) identity_.finish(clock(), leader_ != kNoNode, {batch_, issued_ + 1, durable_}, out_);
+    if (!batch_.empty()) out_.writes.push_back({++issued_, std::exchange(batch_, {})});
     rng_ = nullptr;
     return std::move(out_);  // A vector that was moved from is empty: ready for the next step.
+  }
+
+  /// The core's message in `input`, if it has one for this cluster.
+  [[nodiscard]] std::optional<std::string_view> open_envelope(const PeerMessage& input) {
+    const Identity::Heard heard = identity_.hear(input);
+    if (heard.is_malformed) drop_malformed(input.from);
+    if (heard.is_other_folder) forget_peer(input.from);
+    is_for_this_folder_ = heard.is_for_this_folder;
+    return heard.body;
+  }
+
+  /// Forgets what this node has acknowledged, voted and promised.
+  virtual void forget_peer(NodeId node) = 0;
+
+  /// Fills in what the node says of its repair.
+  void tell_repair(const std::vector<NodeId>& voters, const Folders& folders, ProtocolStatus& status) const {
+    status.recovering = identity_.is_recovering();
+    status.serving = status.serving && !status.recovering;
+    status.advice = identity_.advice(voters, folders, leader_ != kNoNode);
   }
 
   void drop_malformed(NodeId from) {
@@ -146,7 +172,7 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
 
   void send_payload(Ticket after, NodeId to, Bytes payload) {
     if (out_.sends.empty()) out_.sends.reserve(8);  // A leader sends to every peer.
-    out_.sends.push_back({to, std::move(payload), after});
+    out_.sends.push_back({to, identity_.seal(to, std::move(payload)), after});
   }
 
   void event(std::string name, std::string text) {
@@ -328,6 +354,7 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
   }
 
   Config config_;
+  Identity identity_;
   Batch batch_;     ///< of the step under way
   Ticket issued_;   ///< the last ticket given out
   Ticket durable_;  ///< reported by the host; only grows
@@ -364,6 +391,7 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
   Now now_;
   Rng* rng_ = nullptr;
   Output out_;
+  bool is_for_this_folder_ = true;  ///< of the message that is being handled
 };
 
 }  // namespace ordeal

@@ -209,6 +209,9 @@ struct PeerStatus {
 struct ProtocolStatus {
   /// As far as it knows, a request at this node would be answered now, be it by another.
   bool serving = false;
+  /// It knows that it has lost its data, and is not repaired yet.
+  bool recovering = false;
+  std::string advice;  ///< whole sentences for the operator; empty: there is nothing to do
   /// What this core has beside what follows, by names with dashes.
   std::vector<std::pair<std::string, std::uint64_t>> figures = {};
   /// Where nodes change their state by themselves and merge it later: equal when they have the same.
@@ -240,8 +243,15 @@ struct Standing {
   bool joint = false;  ///< its members are being changed
   NodeId vote;         ///< in `term`
   LogIndex commit;
-  LogIndex last;     ///< of the log
-  LogIndex durable;  ///< the log is on disk up to here
+  LogIndex last;       ///< of the log
+  LogIndex durable;    ///< the log is on disk up to here
+  bool intact = true;  ///< false from the loss of its data until it votes again
+};
+
+/// What makes a stopped node the only voter of a new cluster.
+struct Refounding {
+  Batch batch;
+  bool keeps_data = false;  ///< the node had stored something for its clients
 };
 
 /// Optional power: move leadership. The host offers it when Protocol::leadership() is not null.

@@ -61,7 +61,7 @@ class Camera final : public sim::Spectator {
 
   void sent(MonotonicTime at, Cut link, std::uint64_t message, const Bytes& payload) override {
     const MessageWords words =
-        protocol_.read_message(payload).value_or(MessageWords{"malformed", "malformed", ""});
+        read_payload(protocol_, payload).value_or(MessageWords{"malformed", "malformed", ""});
     const std::string term = words.term ? fmt::format(" (term {})", *words.term) : "";
     const std::string_view first = has_twins_ && !words.slot.empty()
                                        ? first_labels_.try_emplace(words.slot, words.label).first->second

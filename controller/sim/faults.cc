@@ -63,6 +63,11 @@ void World::environment(EnvironmentRequest request) {
   match(
       request.verb,
       [&](ApplyFault& apply) {
+        if (!faults_.contains(apply.fault) && comes_too_soon(apply.spec)) {
+          result.outcome = EnvironmentOutcome::kDeclined;
+          result.reason = "the voters that still have their data might be no quorum";
+          return;
+        }
         if (!faults_.emplace(apply.fault, apply.spec).second) return;  // idempotent
         if (is_asked_of_cluster(apply.spec)) {
           waiting_.emplace(apply.fault, Waiting{result, now_ + kAgreeLimit});
@@ -140,6 +145,7 @@ void World::put_in_force(const FaultSpec& spec) {
           refresh_disk(node);
           if (fault.unreadable) this->node(node).storage().damage();
         }
+        if (fault.damages_files()) take_data(fault);
       },
       [](const NotSimulated auto&) {}, [](const OneOf<TransferFault, MembersFault> auto&) {});
 }
@@ -316,7 +322,7 @@ World::MessageFate World::fate_by_kind(Cut link, std::string_view payload) {
     const auto* fault = std::get_if<PacketFault>(&spec);
     if (fault == nullptr || fault->message_kinds.empty() || std::ranges::count(fault->links, link) == 0)
       continue;
-    if (!words) words = settings_.protocol().read_message(payload);
+    if (!words) words = read_payload(settings_.protocol(), payload);
     if (!words || std::ranges::count(fault->message_kinds, words->kind) == 0) continue;
     if (happens(fault->loss)) return MessageFate::kLost;
     if (fault->clogged) fate = MessageFate::kHeld;
@@ -399,6 +405,9 @@ bool World::ask_for_members() {
     if (fault != nullptr) wanted.push_back(*fault);
   }
   const Membership members = combine_members(settings_.nodes(), wanted);
+  // A careful operator waits for the repair, or it could never finish.
+  if (!has_intact_quorum(members.voters, {})) return false;
+  voter_sets_.insert(members.voters);
   bool agreed = false;
   for (Place& at : places_) agreed = at.node->change_members(now_, members) || agreed;
   return agreed;

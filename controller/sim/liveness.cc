@@ -27,14 +27,17 @@ std::uint64_t progress_of(Node& node, const ProtocolStatus& status) {
 
 std::vector<NodeId> World::honest_nodes() const {
   std::vector<NodeId> honest = settings_.nodes();
-  std::erase_if(honest, [&](NodeId id) { return settings_.is_twin(id); });
+  // Where nothing repairs a node that has lost its data, it rightly serves nobody.
+  const bool repairs = settings_.protocol().powers.repairs;
+  std::erase_if(honest, [&](NodeId id) { return settings_.is_twin(id) || (!repairs && !place(id).intact); });
   return honest;
 }
 
 bool World::has_only_tolerated_crashes() const {
   const auto is_crash = [](const auto& fault) { return traits_of(fault.second).fate == NodeFate::kStopped; };
-  const auto honest = std::ranges::count_if(
-      settings_.nodes(), [&](NodeId id) { return place(id).node->running() && !settings_.is_twin(id); });
+  const auto honest = std::ranges::count_if(settings_.nodes(), [&](NodeId id) {
+    return place(id).node->running() && place(id).intact && !settings_.is_twin(id);
+  });
   return !faults_.empty() && std::ranges::all_of(faults_, is_crash) &&
          honest >= settings_.endurance().nodes_needed;
 }
@@ -81,7 +84,7 @@ bool World::everybody_votes() {
       if (status.voters.size() == plan_.nodes) ++informed;
     }
     // Where the old voters decide a change alone, new ones that have not heard of it still need them.
-    if (done && informed > plan_.nodes / 2) return true;
+    if (done && informed > plan_.nodes / 2 && std::ranges::all_of(places_, &Place::intact)) return true;
     still = progress != before ? 0 : still + 1;
     before = progress;
     ask_for_members();

@@ -40,8 +40,8 @@ void Node::start(MonotonicTime now) {
   inbox_.clear();
   storage_.start(*this);
   Rng rng = rng_.split("life", storage_.incarnation());
-  auto protocol =
-      settings_.make_protocol(id_, storage_.view(), storage_.applied_at_open(), clock_.read(now), rng);
+  auto protocol = settings_.make_protocol(id_, empty_, storage_.view(), storage_.applied_at_open(),
+                                          clock_.read(now), rng);
   if (!protocol.ok()) {
     storage_.kill();
     outlet_.refused(id_, protocol.error().message);
@@ -71,6 +71,12 @@ std::size_t Node::stop(bool power) {
   held_.clear();
   paused_ = false;
   return lost;
+}
+
+void Node::empty_disk(EmptyDisk why) {
+  ORDEAL_CHECK(!running());
+  storage_.wipe();
+  empty_ = why;
 }
 
 void Node::resume(MonotonicTime now) {
@@ -183,6 +189,8 @@ void Node::answer(std::uint64_t token, const host::HttpAnswer& answer) {
 
 void Node::happened(const Event& event) {
   if (event.name == "storage-error") refuse_data(event.text);
+  // A real node retires its damaged data now.
+  if (event.name == "recovered") empty_ = EmptyDisk::kUnknown;
   outlet_.happened(id_, event);
 }
 

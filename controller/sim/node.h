@@ -62,6 +62,8 @@ class Node : private host::CoreOutlet, private host::StorageSink {
   void start(MonotonicTime now);
   /// The process is gone; with `power` the machine too. Gives how many writes went with it.
   std::size_t stop(bool power);
+  /// Its disk is empty from now on. Requires: not running.
+  void empty_disk(EmptyDisk why);
   void pause() { paused_ = true; }
   void resume(MonotonicTime now);
 
@@ -104,6 +106,7 @@ class Node : private host::CoreOutlet, private host::StorageSink {
   Rng rng_;
   NodeOutlet& outlet_;
   DiskStorage storage_;
+  EmptyDisk empty_ = EmptyDisk::kVouched;
   bool paused_ = false;
   bool disk_done_while_paused_ = false;
 

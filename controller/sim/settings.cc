@@ -2,6 +2,7 @@
 
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/system_kind.h"
+#include "nemesis/faults/disk.h"
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/traits.h"
 #include "node/host/duties/twins.h"
@@ -88,6 +89,26 @@ Status check_simulated(const Plan& plan) {
   return {};
 }
 
+/// Whether a fault of the plan takes a node's data. An error if the simulator cannot do that to these nodes.
+Result<bool> check_data_loss(const Plan& plan, const ProtocolRow& protocol) {
+  bool loses_data = false;
+  for (const ListedFault& listed : listed_faults(plan)) {
+    if (!damages_files(listed.request)) continue;
+    loses_data = true;
+    const std::vector<std::string>& files = listed.request.files;
+    if (!files.empty() && files != std::vector<std::string>{"*"})
+      return invalid_argument(fmt::format(
+          "{}.files names files, but a simulated node can only lose all its data. Remove the key, or use "
+          "`ordeal run`",
+          listed.path));
+    if (!protocol.powers.repairs && protocol.refound == nullptr)
+      return invalid_argument(
+          fmt::format("{} takes a node's data, which the simulator cannot do to {}. Use `ordeal run`",
+                      listed.path, protocol.name));
+  }
+  return loses_data;
+}
+
 }  // namespace
 
 Plan with_simulated_shapes(Plan plan) {
@@ -111,6 +132,9 @@ Result<Settings> Settings::read(const Plan& plan) {
   if (settings.protocol_ == nullptr)
     return invalid_argument(
         fmt::format("unknown protocol '{}'; allowed: {}", plan.protocol, protocol_names()));
+  const Result<bool> loses_data = check_data_loss(plan, *settings.protocol_);
+  if (!loses_data.ok()) return loses_data.error();
+  settings.loses_data_ = *loses_data;
   for (const std::string& plant : plan.plants) {
     if (!plant.starts_with('S')) continue;
     return Error{ErrorCode::kInvalidArgument,
@@ -136,16 +160,25 @@ Result<Settings> Settings::read(const Plan& plan) {
   settings.disk_.sync_max = sim.sync_max;
   const host::MapState nothing;
   Rng rng(0);
-  const auto core = settings.make_protocol(NodeId(1), nothing, LogIndex(), Now{}, rng);
+  const auto core = settings.make_protocol(NodeId(1), EmptyDisk::kVouched, nothing, LogIndex(), Now{}, rng);
   if (!core.ok()) return as_flag(core.error());
   return settings;
 }
 
-Result<std::unique_ptr<Protocol>> Settings::make_protocol(NodeId self, const StoreView& store,
-                                                          LogIndex applied, Now now, Rng& rng) const {
+Result<std::unique_ptr<Protocol>> Settings::make_protocol(NodeId self, EmptyDisk empty,
+                                                          const StoreView& store, LogIndex applied, Now now,
+                                                          Rng& rng) const {
   CoreConfig core = core_;
   core.self = self;
+  if (empty != EmptyDisk::kVouched) core.peers = core.voters;
+  core.damaged = empty == EmptyDisk::kDamaged;
   return host::make_core_or_twins(*protocol_, core, store, applied, now, rng);
+}
+
+std::size_t Settings::quorum_of(const std::vector<NodeId>& voters) const {
+  CoreConfig core = core_;
+  core.voters = voters;
+  return std::max<std::size_t>(protocol_->endurance(core).nodes_needed, voters.size() / 2 + 1);
 }
 
 }  // namespace ordeal::sim

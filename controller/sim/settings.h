@@ -21,13 +21,21 @@
 
 namespace ordeal::sim {
 
+/// What a node's empty disk stands for.
+enum class EmptyDisk : std::uint8_t {
+  kVouched,  ///< a first start, and the node need not ask its peers
+  kUnknown,  ///< a first start or a loss
+  kDamaged,  ///< the node has moved damaged data aside
+};
+
 class Settings {
  public:
   /// kInvalidArgument: a flag's value, a plant or a combination that the node would refuse too.
   [[nodiscard]] static Result<Settings> read(const Plan& plan);
 
-  [[nodiscard]] Result<std::unique_ptr<Protocol>> make_protocol(NodeId self, const StoreView& store,
-                                                                LogIndex applied, Now now, Rng& rng) const;
+  [[nodiscard]] Result<std::unique_ptr<Protocol>> make_protocol(NodeId self, EmptyDisk empty,
+                                                                const StoreView& store, LogIndex applied,
+                                                                Now now, Rng& rng) const;
   /// As in host::MapSnapshots.
   [[nodiscard]] std::optional<char> left_out_of_snapshots() const {
     return ordeal::left_out_of_snapshots(*protocol_, core_.plants);
@@ -48,6 +56,10 @@ class Settings {
   [[nodiscard]] bool bears_deaf_nodes() const { return endurance_.deaf_nodes; }
   [[nodiscard]] const Endurance& endurance() const { return endurance_; }
   [[nodiscard]] const std::vector<NodeId>& nodes() const { return core_.voters; }
+  /// How many of these voters make every quorum.
+  [[nodiscard]] std::size_t quorum_of(const std::vector<NodeId>& voters) const;
+  /// Whether a fault of the plan takes a node's data.
+  [[nodiscard]] bool loses_data() const { return loses_data_; }
   [[nodiscard]] bool is_twin(NodeId node) const { return std::ranges::find(twins_, node) != twins_.end(); }
   /// Why the protocol guarantees nothing. None: it tolerates the twins.
   [[nodiscard]] const std::optional<std::string>& too_many_twins() const { return too_many_twins_; }
@@ -76,6 +88,7 @@ class Settings {
   Endurance endurance_;
   Weather weather_;
   DiskHealth disk_;
+  bool loses_data_ = false;
   std::vector<NodeId> twins_;
   std::optional<std::string> too_many_twins_;
 };

@@ -134,6 +134,18 @@ std::size_t DiskStorage::keep_some(std::size_t least) {
   return end_life(least + static_cast<std::size_t>(rng_.below(pending_.size() - least + 1)));
 }
 
+void DiskStorage::wipe() {
+  ORDEAL_CHECK(sink_ == nullptr);
+  Batch batch;
+  for (const Space space : {Space::kLog, Space::kState}) {
+    for (const auto& [key, value] : std::as_const(state_).content(space)) batch.erase(space, key);
+  }
+  state_.change(std::move(batch));
+  pending_.clear();
+  applied_ = LogIndex();
+  written_ = lied_ = 0;
+}
+
 bool DiskStorage::damage() {
   const auto& log = std::as_const(state_).content(Space::kLog);
   if (log.empty()) return false;

@@ -66,6 +66,8 @@ class DiskStorage : public host::Storage {
   std::size_t kill();
   /// The machine is gone.
   std::size_t lose_power();
+  /// Everything is gone. Requires: no process has the storage open.
+  void wipe();
   /// How many batches were called durable by a disk that lied, and are not.
   [[nodiscard]] std::size_t lied() const { return lied_; }
   /// How many of these power losses have taken.

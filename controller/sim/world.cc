@@ -41,12 +41,17 @@ World::World(const Plan& plan, const Settings& settings, std::uint64_t seed, con
   Rng clocks = rng_.split("clocks");
   NodeOutlet& outlet = *this;
   std::vector<Duration> offsets;
+  // Folder ids matter only once a node loses its data. Half of such runs begin with the ids 0, as a cluster
+  // of an earlier release has them.
+  const bool is_founded = settings.loses_data() && rng_.split("founding").chance(1, 2);
+  voter_sets_.insert(settings.nodes());
   for (std::uint32_t n = 1; n <= plan.nodes; ++n) {
     const Duration ahead(clocks.between(0, plan.sim.clock_offset_max.ns()));
     Place place;
     place.node = std::make_unique<Node>(NodeId(n), settings, *machine_, NodeClock(ahead, kWallZero),
                                         Rng(seed).split("node", n), outlet);
     place.scheduled = kNever;
+    if (is_founded) place.node->empty_disk(EmptyDisk::kUnknown);
     places_.push_back(std::move(place));
     offsets.push_back(ahead);
   }
@@ -341,6 +346,7 @@ void World::stepped(NodeId node, const Protocol& protocol) {
   marks_.stepped(node, standing);
   if (options_.spectator != nullptr) options_.spectator->stepped(now_, node, standing);
   here.joint = standing.joint;
+  here.intact = standing.intact;
   if (settings_.protocol().powers.merges) observe_soon(node);
   if (standing.leader == here.leader && standing.term == here.term) return;
   // An operator who wants other members asks the new leader at once, before it has committed anything.

@@ -23,6 +23,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -151,6 +152,7 @@ class World : private NodeOutlet {
     Term term;                ///< as last seen
     bool leader = false;
     bool joint = false;  ///< its members are being changed
+    bool intact = true;  ///< as in Standing
     bool observe_pending = false;
     LogIndex compared;  ///< the applied index at which its state was compared last
     // Over all its lives.
@@ -249,6 +251,14 @@ class World : private NodeOutlet {
   bool ask_for_members();
   [[nodiscard]] bool wants_members() const;
 
+  // --- Lost data (data_loss.cc)
+  /// Whether the intact ones of these voters, without `victims`, make every quorum.
+  [[nodiscard]] bool has_intact_quorum(const std::vector<NodeId>& voters,
+                                       const std::vector<NodeId>& victims) const;
+  /// Whether the fault would exceed the guarantee only because earlier ones are not repaired yet.
+  [[nodiscard]] bool comes_too_soon(const FaultSpec& spec) const;
+  void take_data(const DiskFault& fault);
+
   // --- Liveness (liveness.cc)
   [[nodiscard]] bool has_only_tolerated_crashes() const;
   [[nodiscard]] std::vector<NodeId> honest_nodes() const;
@@ -284,7 +294,8 @@ class World : private NodeOutlet {
   std::uint32_t message_faults_ = 0;  ///< how many such faults are active
   std::map<FaultId, FaultSpec> faults_;
   std::map<FaultId, Waiting> waiting_;
-  std::unique_ptr<Invariants> invariants_;            ///< null: the protocol has none, or nobody asks
+  std::set<std::vector<NodeId>> voter_sets_;  ///< that the cluster has had or was asked for; only grows
+  std::unique_ptr<Invariants> invariants_;    ///< null: the protocol has none, or nobody asks
   std::vector<std::optional<std::uint64_t>> states_;  ///< by applied index: digest of the first state seen
 
   RunLoop* loop_ = nullptr;

@@ -20,6 +20,8 @@
 //   truncate     cuts `bytes` off the end of each file, or half of it
 //   restore      copies the files, and puts the copies back at the heal
 //   delete       deletes the files
+//
+// A simulated node has no files. It loses all its data to `delete`, and finds damage after `truncate`.
 
 #include "nemesis/faults/fault.h"
 

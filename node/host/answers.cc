@@ -63,6 +63,7 @@ std::string print_status(const NodeOptions& options, const Gauges& gauges, std::
                       {"cluster", options.cluster},
                       {"protocol", options.protocol},
                       {"serving", status.serving},
+                      {"recovering", status.recovering},
                       {"role", status.role},
                       {"term", status.term.value()},
                       {"leader", name_or_null(status.leader)},
@@ -79,6 +80,7 @@ std::string print_status(const NodeOptions& options, const Gauges& gauges, std::
                       {"disk_full", gauges.disk_full},
                       {"incarnation", gauges.incarnation},
                       {"pid", pid}};
+  if (!status.advice.empty()) object["advice"] = status.advice;
   if (status.digest) {
     object["digest"] = *status.digest;
     object["updates"] = json::array(status.updates.begin(), status.updates.end());

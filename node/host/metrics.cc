@@ -77,6 +77,8 @@ class Metrics::Impl {
     set_gauge("ordeal_connections", "Open client connections", gauges.connections);
     set_gauge("ordeal_disk_full", "1 while writes are refused because the disk is full",
               gauges.disk_full ? 1 : 0);
+    set_gauge("ordeal_recovering", "1 from the loss of this node's data until it is repaired",
+              core.recovering ? 1 : 0);
     set_gauge("ordeal_incarnation", "Number of times that this node has started", gauges.incarnation);
     for (const std::string role : {"leader", "follower", "candidate", "pre-candidate", "learner"})
       set_gauge("ordeal_role", "1 for the node's current role", core.role == role ? 1 : 0, {{"role", role}});

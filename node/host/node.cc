@@ -16,6 +16,7 @@
 #include <boost/asio.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <iterator>
@@ -87,6 +88,7 @@ class Node : private HttpHandler, private CoreOutlet {
     auto protocol = make_protocol(options_, storage_->view(), storage_->applied_at_open(), os::now(), rng_);
     if (!protocol.ok()) return protocol.error();
     protocol_ = std::move(*protocol);
+    recovering_ = protocol_->status().recovering;
     core_.emplace(CoreParts{.self = options_.id,
                             .storage = storage_.get(),
                             .protocol = protocol_.get(),
@@ -170,7 +172,7 @@ class Node : private HttpHandler, private CoreOutlet {
 
   void handle(ClientToken token, Call call) override {
     if (auto* command = std::get_if<KvCall>(&call.what)) return handle_command(token, *command);
-    if (std::holds_alternative<HealthCall>(call.what)) return http_->answer(token, health());
+    if (std::holds_alternative<HealthCall>(call.what)) return ask_health(token);
     if (stopping_) return http_->answer(token, HttpFault{ApiError::kStopping, "the node is stopping"});
     if (std::holds_alternative<StatusCall>(call.what)) return ask_status(token, /*metrics=*/false);
     if (std::holds_alternative<MetricsCall>(call.what)) return ask_status(token, /*metrics=*/true);
@@ -238,9 +240,12 @@ class Node : private HttpHandler, private CoreOutlet {
     });
   }
 
-  [[nodiscard]] HttpAnswer health() const {
-    if (stopping_) return HttpContent{R"({"ok":false,"reason":"stopping"})", "application/json", 503};
-    return HttpContent{R"({"ok":true})"};
+  /// The core is not asked, so that a busy node answers as quickly as an idle one.
+  void ask_health(ClientToken token) {
+    if (!stopping_ && !recovering_) return http_->answer(token, HttpContent{R"({"ok":true})"});
+    const std::string body =
+        fmt::format(R"({{"ok":false,"reason":"{}"}})", stopping_ ? "stopping" : "recovering");
+    http_->answer(token, HttpContent{body, "application/json", 503});
   }
 
   [[nodiscard]] Gauges gauges(ProtocolStatus status, std::map<std::string, std::uint64_t> events) const {
@@ -329,6 +334,7 @@ class Node : private HttpHandler, private CoreOutlet {
 
   void happened(const Event& event) override {
     if (event.name == "storage-error") return core_thread_.failed({ErrorCode::kInternal, event.text});
+    if (event.name == "recovering" || event.name == "recovered") recovering_ = event.name == "recovering";
     ++events_[event.name];
     if (!event.text.empty()) spdlog::info("{}: {}", event.name, event.text);
   }
@@ -381,6 +387,7 @@ class Node : private HttpHandler, private CoreOutlet {
   bool told_full_ = false;  // what the peers were told last of the disk
   std::optional<Error> failure_;
 
+  std::atomic<bool> recovering_ = false;  // set by the core's thread
   std::mutex mutex_;
   std::vector<Delivery> deliveries_;  // guarded by mutex_
   std::vector<Outgoing> outgoing_;    // guarded by mutex_

@@ -17,7 +17,7 @@
 
 namespace ordeal::host {
 
-inline constexpr std::uint8_t kPeerVersion = 3;
+inline constexpr std::uint8_t kPeerVersion = 4;
 inline constexpr std::size_t kFrameHeaderSize = 16;
 inline constexpr std::uint32_t kFramePayloadMax = 16U * 1024 * 1024;
 inline constexpr std::uint32_t kHelloPayloadMax = 1024;  ///< while nobody knows who is speaking

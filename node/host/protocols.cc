@@ -33,6 +33,7 @@ CoreConfig core_config(const NodeOptions& options) {
   CoreConfig config;
   config.self = options.id;
   config.voters = options.voters;
+  for (const auto& [node, address] : options.peers) config.peers.push_back(node);
   config.forward = options.on_follower == OnFollower::kForward;
   config.request_timeout = options.request_timeout;
   config.settings = options.core;

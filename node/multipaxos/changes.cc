@@ -22,12 +22,11 @@ Result<Output> Core::change(Now now, Rng& rng, std::vector<NodeId> voters, std::
   if (const auto fault = find_fault(target)) return invalid_argument(*fault);
   Proposing& lead = *proposing_;
   // One change at a time, and not before this leader knows the last one.
-  const bool under_way = lead.change || !lead.undecided.empty() || !slots_.eras().settled(chosen() + 1);
-  if (under_way || chosen() < lead.settled)
+  if (lead.change || members_change() || chosen() < lead.settled)
     return Error{ErrorCode::kUnavailable, "a membership change is under way; try again when it is done"};
   if (lead.transfer) return Error{ErrorCode::kUnavailable, "leadership is just changing; try again"};
   begin(now, rng);
-  if (target == members()) return finish();
+  if (target.voters == members().voters && target.learners == members().learners) return finish();
   // New voters learn first, so that nobody waits for them when they count.
   Members with_learners = members();
   for (const NodeId node : target.voters) {
@@ -44,20 +43,34 @@ void Core::propose_members(Members target) {
   proposing_->queue.push_front({EntryKind::kMembers, encode(Era{{}, std::move(target)}), {config_.self, {}}});
 }
 
+bool Core::members_change() const {
+  const Proposing& lead = *proposing_;
+  return !lead.undecided.empty() || !slots_.eras().settled(chosen() + 1) ||
+         std::ranges::count(lead.queue, EntryKind::kMembers, &Waiting::kind) > 0;
+}
+
+bool Core::has_learned(NodeId node) const {
+  if (node == config_.self) return true;
+  const Proposing& lead = *proposing_;
+  const auto peer = lead.peers.find(node);
+  if (peer == lead.peers.end()) return false;
+  const auto proof = lead.proof_rounds.find(node);
+  if (proof != lead.proof_rounds.end() && peer->second.answered_round < proof->second) return false;
+  return peer->second.chosen + config_.window >= chosen() && lead.tally.has_promised(node) &&
+         recently_active(peer->second);
+}
+
 void Core::advance_change() {
   Proposing& lead = *proposing_;
-  if (!lead.change || !lead.undecided.empty() || !slots_.eras().settled(chosen() + 1)) return;
-  const bool asked = std::ranges::count(lead.queue, EntryKind::kMembers, &Waiting::kind) > 0;
-  if (asked) return;
-  const auto has_learned = [&](NodeId node) {
-    const Peer* peer = find_peer(node);
-    return node == config_.self || (peer != nullptr && peer->chosen + config_.window >= chosen() &&
-                                    lead.tally.has_promised(node) && recently_active(*peer));
-  };
-  const std::vector<NodeId>& voters = lead.change->target.voters;
-  if (std::all_of(voters.begin(), voters.end(),
-                  [&](NodeId node) { return members().is_voter(node) || has_learned(node); })) {
-    propose_members(std::move(lead.change->target));
+  if (!lead.change) return repair_voters();
+  if (members_change()) return;
+  // A voter that has lost its data learns like a new one, or the new voters might be no quorum.
+  Members& target = lead.change->target;
+  if (std::ranges::all_of(target.voters,
+                          [&](NodeId node) { return counts(members(), node) || has_learned(node); })) {
+    for (const NodeId node : target.voters)
+      set_folder(target.folders, node, identity_.folder_heard(node, members().folders));
+    propose_members(std::move(target));
     lead.change.reset();
   } else if (clock() >= lead.change->deadline) {
     event("membership-abandoned", "the new voters do not catch up; they stay learners");
@@ -66,7 +79,7 @@ void Core::advance_change() {
 }
 
 void Core::leave_if_removed() {
-  if (members().is_voter(config_.self)) return;
+  if (counts(members(), config_.self)) return;
   // A proposer need not be an acceptor, but whoever removed this node wants it gone. It leaves as soon as
   // there is a successor that knows of its vote, rather than let the others wait for a timeout.
   const NodeId successor = best_successor();
@@ -86,6 +99,8 @@ Result<Output> Core::transfer(Now now, Rng& rng, NodeId target) {
   if (target != kNoNode && (target == config_.self || !members().is_voter(target))) {
     return invalid_argument(node_name(target) + " is not another voter of this cluster");
   }
+  if (target != kNoNode && !counts(members(), target))
+    return Error{ErrorCode::kUnavailable, node_name(target) + " is being repaired"};
   if (target == kNoNode) {
     now_ = now;
     target = best_successor();
@@ -101,7 +116,7 @@ NodeId Core::best_successor() const {
   NodeId best = kNoNode;
   LogIndex best_received;
   for (const auto& [node, peer] : proposing_->peers) {
-    if (!members().is_voter(node) || !recently_active(peer)) continue;
+    if (!counts(members(), node) || !recently_active(peer)) continue;
     if (best != kNoNode && peer.received <= best_received) continue;
     best = node;
     best_received = peer.received;

@@ -10,7 +10,8 @@
 namespace ordeal::multipaxos {
 
 Core::Core(MultiPaxosConfig config, PlantSet plants, Recovered recovered, Now now, Rng& rng)
-    : LogReplica(std::move(config), std::move(recovered.first_writes), recovered.slots.chosen(), rng),
+    : LogReplica(std::move(config), std::move(recovered.identity), std::move(recovered.first_writes),
+                 recovered.slots.chosen(), rng),
       plants_(plants),
       quorum_{.accept = config_.accept_quorum, .apart = plants.has(Bug::kP11)},
       slots_(std::move(recovered.slots)),
@@ -63,9 +64,11 @@ void Core::act() {
   hand_out(slots_, chosen());
   answer_ready_reads();
   compact();
+  identity_.note(seat());
 }
 
 void Core::tick() {
+  enter_cluster();
   expire_forwards();
   expire_ready_reads();
   drop_idle_snapshots();
@@ -92,8 +95,10 @@ MonotonicTime Core::next_wake() const {
 
 void Core::take(const PeerMessage& input) {
   if (failed_) return;
-  std::optional<Message> message = decode_message(input.payload);
-  if (!message || input.from == kNoNode || input.from == config_.self) {
+  const std::optional<std::string_view> payload = open_envelope(input);
+  if (!payload) return;
+  std::optional<Message> message = decode_message(*payload);
+  if (!message) {
     drop_malformed(input.from);
     return;
   }
@@ -139,11 +144,12 @@ ProtocolStatus Core::status() const {
       status.role = "pre-candidate";
       break;
     case Role::kFollower:
-      status.role = members().is_voter(config_.self) ? "follower" : "learner";
+      status.role = counts(members(), config_.self) ? "follower" : "learner";
       break;
   }
   // Until a new leader has chosen what phase 1 found, nobody is answered.
   status.serving = leader_ != kNoNode && (!leads() || chosen() >= proposing_->settled);
+  tell_repair(members().voters, members().folders, status);
   status.figures = {{"ballot-node", promised_.node.value()}, {"open-slots", slots_.last() - chosen()}};
   status.term = Term{promised_.round};
   status.leader = leader_;
@@ -155,7 +161,7 @@ ProtocolStatus Core::status() const {
   status.learners = members().learners;
   for (const NodeId node : slots_.eras().members_since(chosen() + 1)) {
     if (node == config_.self) continue;
-    PeerStatus peer{.node = node, .match = {}, .state = {}, .learner = !members().is_voter(node)};
+    PeerStatus peer{.node = node, .match = {}, .state = {}, .learner = !counts(members(), node)};
     if (leads()) {
       const auto known = proposing_->peers.find(node);
       if (known != proposing_->peers.end()) {
@@ -172,6 +178,7 @@ ProtocolStatus Core::status() const {
 
 void Core::inspect(LogIndex marks_from, Inspection& seen) const {
   seen.node = config_.self;
+  seen.folder = identity_.folder();
   seen.leader = leads();
   seen.ballot = proposing_ ? proposing_->ballot : Ballot{};
   seen.promised = promised_;
@@ -208,7 +215,8 @@ Standing Core::standing() const {
           .vote = promised_.node,
           .commit = chosen(),
           .last = slots_.last(),
-          .durable = durable};
+          .durable = durable,
+          .intact = identity_.is_intact()};
 }
 
 Inspection inspect(const Protocol& core, LogIndex marks_from) {

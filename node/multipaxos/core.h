@@ -11,6 +11,7 @@
 //   requests.cc     proposals and refusals; forwarding, both sides
 //   reads.cc        confirmation rounds and leases
 //   changes.cc      members; handing leadership over
+//   repair.cc       nodes that have lost their data
 //
 // A step takes inputs one after the other, then time, then finishes: what many inputs asked for leaves
 // together.
@@ -35,10 +36,14 @@
 
 namespace ordeal::multipaxos {
 
+/// Before every lease and every answer.
+inline constexpr MonotonicTime kLongAgo{INT64_MIN / 2};
+
 class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
  public:
   /// What the store remembers.
   struct Recovered {
+    Identity identity;
     Slots slots;
     Ballot promised;
     Batch first_writes;  ///< of a new store: the log's beginning
@@ -88,14 +93,15 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
     std::uint64_t answered_round = 0;
     MonotonicTime answered_at;
     /// When that round was sent; long ago before any: that a peer is new is no promise.
-    MonotonicTime lease_from{INT64_MIN / 2};
+    MonotonicTime lease_from = kLongAgo;
     /// When it answers this round, everything before `probe_next` has arrived or is lost. 0: no such round.
     std::uint64_t probe_round = 0;
     LogIndex probe_next;
   };
   /// What only a proposer has, from its Prepare on; gone when it is pre-empted.
   struct Proposing {
-    Proposing(Ballot of, LogIndex chosen, Ticket promise) : ballot(of), tally(chosen), own_promise(promise) {}
+    Proposing(Ballot of, Tally first, Ticket promise)
+        : ballot(of), tally(std::move(first)), own_promise(promise) {}
 
     Ballot ballot;
     Tally tally;
@@ -118,6 +124,9 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
     bool lease_void = false;   ///< a TakeOver is somewhere on the network
     bool handed_over = false;  ///< the leader before asked for this
     std::optional<Change> change;
+    /// Of a peer whose folder has changed: only an answer to this round or a later one shows that the folder
+    /// still exists. An earlier message may come late, from a folder that is gone.
+    std::map<NodeId, std::uint64_t> proof_rounds;
   };
   /// Slots that this node knows to be chosen somewhere and does not have.
   struct Studies {
@@ -171,6 +180,16 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
   [[nodiscard]] LogIndex chosen() const { return slots_.chosen(); }
   /// In force for the next slot to be chosen.
   [[nodiscard]] const Members& members() const { return slots_.eras().at(chosen() + 1); }
+  /// Whether `node` is one of these voters, and speaks from the folder that they name.
+  [[nodiscard]] bool counts(const Members& among, NodeId node) const {
+    return among.is_voter(node) && identity_.counts(among.folders, node);
+  }
+  /// What an accept quorum of these members has reached. A voter that does not count has reached `nothing`.
+  template <class Value, class ValueOf>
+  [[nodiscard]] Value quorum_reached(const Members& among, Value nothing, const ValueOf& value_of) const {
+    return reached<Value>(among.voters, accept_quorum(among.voters.size(), quorum_),
+                          [&](NodeId node) { return counts(among, node) ? value_of(node) : nothing; });
+  }
 
   // --- acceptor.cc ---------------------------------------------------------------------------------------
   void promise(const Ballot& ballot);
@@ -274,11 +293,21 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
 
   // --- changes.cc ----------------------------------------------------------------------------------------
   void propose_members(Members target);
+  /// Whether a change is proposed, or chosen and not in force yet.
+  [[nodiscard]] bool members_change() const;
+  /// Whether this node could vote without holding anybody up.
+  [[nodiscard]] bool has_learned(NodeId node) const;
   void advance_change();
   void leave_if_removed();
   [[nodiscard]] NodeId best_successor() const;
   void advance_transfer();
   void handle(NodeId from, const Ballot& ballot, TakeOver& m);
+
+  // --- repair.cc -----------------------------------------------------------------------------------------
+  void enter_cluster();
+  [[nodiscard]] Seat seat() const;
+  void forget_peer(NodeId node) override;
+  void repair_voters();
 
   PlantSet plants_;
   QuorumRule quorum_;

@@ -3,6 +3,7 @@
 // stored in Space::kLog:
 //
 //   "h"                  the promise: the highest ballot that this acceptor answered
+//   "i"                  the node's identity (node/identity)
 //   "s"                  the log's beginning
 //   "e" big-endian index a slot
 

@@ -23,6 +23,7 @@ struct Mark {
 
 struct Inspection {
   NodeId node;
+  FolderId folder;
   bool leader = false;
   Ballot ballot;  ///< of its proposer; none: it proposes nothing
   Ballot promised;

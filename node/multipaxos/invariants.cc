@@ -49,7 +49,7 @@ std::optional<Violation> check_transition(const Inspection& before, const Inspec
 
 std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
   inspect(core, LogIndex{UINT64_MAX}, now_);
-  Known& known = nodes_[now_.node];
+  Known& known = nodes_[{now_.node, now_.folder}];
   if (known.running && now_ == known.seen) return std::nullopt;  // As after every other step.
   const bool back = !std::exchange(known.running, true);
   LogIndex chosen_before;
@@ -71,7 +71,7 @@ std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
 }
 
 void ClusterInvariants::stopped(NodeId node) {
-  nodes_[node].running = false;
+  for (auto& [voter, known] : nodes_) known.running = known.running && voter.first != node;
 }
 
 void ClusterInvariants::follow_slots(Known& known, LogIndex marks_from) {
@@ -199,7 +199,7 @@ std::optional<Violation> ClusterInvariants::check_quorum(const Known& leader, co
   const std::vector<NodeId>& voters = eras.at(mark.index).voters;
   std::size_t copies = 0;
   for (const NodeId voter : voters) {
-    const auto known = nodes_.find(voter);
+    const auto known = nodes_.find({voter, folder_of(eras.at(mark.index).folders, voter)});
     if (known == nodes_.end()) continue;
     const auto copy = known->second.slots.find(mark.index);
     if (copy == known->second.slots.end()) {

@@ -73,7 +73,8 @@ class ClusterInvariants {
   static void follow_slots(Known& known, LogIndex marks_from);
   Slot& slot(LogIndex index);
 
-  std::map<NodeId, Known> nodes_;
+  /// A node that has lost its data is a new one. Its old folder stays here, as a node that never returns.
+  std::map<std::pair<NodeId, FolderId>, Known> nodes_;
   Inspection now_;  ///< of the observation under way; a member so that its memory is used again
   std::map<Ballot, NodeId> leaders_;
   std::vector<Slot> slots_;           ///< by index

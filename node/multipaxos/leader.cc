@@ -61,7 +61,8 @@ void Core::propose(LogIndex slot, Waiting value) {
     if (value.origin.node == config_.self) {
       // Simple 3: the members for slot i + alpha are those of the state after slot i.
       // PLANT P13: they change at once.
-      const bool same_voters = era.members.voters == slots_.eras().latest().members.voters;
+      const Members& before = slots_.eras().latest().members;
+      const bool same_voters = era.members.voters == before.voters && era.members.folders == before.folders;
       era.from = slot + (same_voters || plants_.has(Bug::kP13) ? 1 : config_.window);
       value.data = encode(era);
     }
@@ -122,7 +123,7 @@ void Core::send_accepts() {
 
 void Core::handle(NodeId from, const Ballot& ballot, AcceptReply& m) {
   // PLANT P5, continued.
-  if (!leads() || (ballot != proposing_->ballot && !plants_.has(Bug::kP5))) return;
+  if (!leads() || !is_for_this_folder_ || (ballot != proposing_->ballot && !plants_.has(Bug::kP5))) return;
   Peer* peer = find_peer(from);
   if (peer == nullptr) return;
   if (m.last >= proposing_->next || m.first > m.last) return drop_malformed(from);
@@ -160,8 +161,7 @@ void Core::check_leadership() {
     const Peer* peer = find_peer(node);
     return peer == nullptr ? clock() : peer->answered_at;
   };
-  const auto needed = accept_quorum(members().voters.size(), quorum_);
-  const auto heard = reached<MonotonicTime>(members().voters, needed, answered_at);
+  const MonotonicTime heard = quorum_reached(members(), kLongAgo, answered_at);
   if (clock() - heard >= config_.election_timeout) return stop_proposing("no quorum answers");
   if (lead.transfer && clock() >= lead.transfer->deadline) {
     event("transfer-abandoned",
@@ -186,7 +186,7 @@ void Core::start_round() {
 }
 
 void Core::handle(NodeId from, const Ballot& ballot, HeartbeatReply& m) {
-  if (!leads() || ballot != proposing_->ballot) return;
+  if (!leads() || !is_for_this_folder_ || ballot != proposing_->ballot) return;
   Peer* peer = find_peer(from);
   if (peer == nullptr) return;
   if (m.round > proposing_->round || m.sent_at > clock() || m.accepted > m.received)

@@ -42,6 +42,7 @@ std::string to_text(const Members& members) {
 
 void encode(Encoder& out, const Era& era) {
   out.id(era.from);
+  encode_folders(out, era.members.folders);
   encode_nodes(out, era.members.voters);
   encode_nodes(out, era.members.learners);
 }
@@ -55,6 +56,7 @@ Bytes encode(const Era& era) {
 Era decode_era(Decoder& in) {
   Era era;
   era.from = in.id<LogIndex>();
+  era.members.folders = decode_folders(in);
   era.members.voters = decode_nodes(in);
   era.members.learners = decode_nodes(in);
   for (const NodeId node : era.members.learners) {

@@ -5,6 +5,7 @@
 
 #include "common/codec.h"
 #include "common/ids.h"
+#include "node/identity/folders.h"
 
 #include <optional>
 #include <string>
@@ -16,6 +17,7 @@ namespace ordeal::multipaxos {
 struct Members {
   std::vector<NodeId> voters;    ///< acceptors that count
   std::vector<NodeId> learners;  ///< are sent everything, and counted nowhere
+  Folders folders = {};          ///< of the voters
 
   [[nodiscard]] bool is_voter(NodeId node) const;
   [[nodiscard]] bool is_member(NodeId node) const;

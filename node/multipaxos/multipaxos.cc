@@ -69,16 +69,19 @@ Result<Ballot> read_promise(const StoreView& store) {
   const std::optional<Ballot> promised = decode_promise(**record);
   if (!promised)
     return Error{ErrorCode::kCorruption,
-                 "the stored promise cannot be decoded, so this replica must not vote again. Remove it from "
-                 "the cluster, and add it again with an empty directory"};
+                 "the stored promise cannot be decoded. Check --protocol and --data. If both are right, "
+                 "start the node with an empty data folder, and its peers repair it"};
   return *promised;
 }
 
-Result<Core::Recovered> recover(const MultiPaxosConfig& config, const StoreView& store, LogIndex applied) {
+Result<Core::Recovered> recover(const MultiPaxosConfig& config, const StoreView& store, LogIndex applied,
+                                Rng& rng) {
   const Result<Ballot> promised = read_promise(store);
   if (!promised) return promised.error();
   Result<std::optional<Slots>> slots = Slots::open(store, applied, config.cache_bytes_max);
   if (!slots) return slots.error();
+  Result<Identity> identity = Identity::open(config.identity(), store, /*is_new=*/!slots->has_value(), rng);
+  if (!identity) return identity.error();
   Batch first_writes;
   if (!slots->has_value()) {
     if (applied != LogIndex{} || !promised->none()) {
@@ -86,9 +89,10 @@ Result<Core::Recovered> recover(const MultiPaxosConfig& config, const StoreView&
                    "the store has a state or a promise but no log. It belongs to another protocol, or the "
                    "log was removed"};
     }
-    *slots = Slots::create(store, config.cache_bytes_max, normalized({config.voters, {}}), first_writes);
+    const Members first = identity->has_cluster() ? normalized({config.voters, {}}) : Members();
+    *slots = Slots::create(store, config.cache_bytes_max, LogIndex{}, first, first_writes);
   }
-  return Core::Recovered{std::move(**slots), *promised, std::move(first_writes)};
+  return Core::Recovered{std::move(*identity), std::move(**slots), *promised, std::move(first_writes)};
 }
 
 }  // namespace
@@ -98,10 +102,24 @@ Result<std::unique_ptr<Protocol>> make_multipaxos(MultiPaxosConfig config, const
   if (const Status status = verify(config); !status) return status.error();
   const Result<PlantSet> plants = PlantSet::parse(config.plants);
   if (!plants) return plants.error();
-  Result<Core::Recovered> recovered = recover(config, store, applied);
+  // PLANT P16: an empty node takes each start for the first one.
+  if (plants->has(Bug::kP16)) config.peers.clear();
+  Result<Core::Recovered> recovered = recover(config, store, applied, rng);
   if (!recovered) return recovered.error();
   return std::unique_ptr<Protocol>(
       std::make_unique<Core>(std::move(config), *plants, std::move(*recovered), now, rng));
+}
+
+Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex applied, Rng& rng) {
+  if (const Result<Ballot> promised = read_promise(store); !promised) return promised.error();
+  Result<std::optional<Slots>> slots = Slots::open(store, applied, 0);
+  if (!slots) return slots.error();
+  Refounding result;
+  Members alone{{self}, {}, Identity::found_alone(self, rng, result.batch)};
+  if (!slots->has_value()) *slots = Slots::create(store, 0, applied, alone, result.batch);
+  result.keeps_data = (*slots)->last() > LogIndex();
+  (*slots)->impose(std::move(alone), result.batch);
+  return result;
 }
 
 }  // namespace ordeal::multipaxos

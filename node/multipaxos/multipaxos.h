@@ -56,4 +56,7 @@ struct MultiPaxosConfig : LogReplicaConfig {
                                                                 const StoreView& store, LogIndex applied,
                                                                 Now now, Rng& rng);
 
+/// As ProtocolRow::refound. Every accepted command is kept, and the node chooses them once it starts.
+[[nodiscard]] Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex applied, Rng& rng);
+
 }  // namespace ordeal::multipaxos

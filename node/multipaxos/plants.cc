@@ -6,7 +6,7 @@ namespace ordeal::multipaxos {
 
 namespace {
 
-constexpr std::array<Plant, 15> kPlants = {{
+constexpr std::array<Plant, 16> kPlants = {{
     {"P1", "multipaxos",
      "an acceptor keeps its promise only in memory, and answers without writing it to disk (violates Paxos "
      "Made Simple 2.5)",
@@ -71,6 +71,11 @@ constexpr std::array<Plant, 15> kPlants = {{
     {"P15", "multipaxos",
      "a pre-empted proposer prepares again at once, without backing off (violates Paxos Made Simple 2.4)",
      "two concurrent proposers", "no operation completes", "textbook mistake"},
+    {"P16", "multipaxos",
+     "a node that has lost its data promises and accepts under its old identity (violates Paxos Made Simple "
+     "2.5)",
+     "an emptied node, and a leader change to a node that is behind", "durability, lost acknowledged writes",
+     "Alagappan and others 2018"},
 }};
 
 }  // namespace

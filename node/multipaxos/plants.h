@@ -24,7 +24,8 @@ enum class Bug : std::uint8_t {
   kP12,
   kP13,
   kP14,
-  kP15
+  kP15,
+  kP16
 };
 
 /// In the order of `Bug`.

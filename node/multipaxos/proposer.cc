@@ -18,7 +18,7 @@ bool Core::leader_is_alive() const {
 
 bool Core::may_propose() const {
   // While a snapshot is being installed, what this node says is chosen is not on its disk yet.
-  return !installing_ && members().is_voter(config_.self);
+  return !installing_ && counts(members(), config_.self);
 }
 
 bool Core::duels() const {
@@ -87,8 +87,9 @@ void Core::handle(NodeId from, const Ballot& ballot, SurveyReply& m) {
 
 void Core::count_willing() {
   const std::vector<NodeId>& voters = members().voters;
-  const auto agree =
-      std::count_if(voters.begin(), voters.end(), [this](NodeId node) { return willing_.contains(node); });
+  const auto agree = std::count_if(voters.begin(), voters.end(), [this](NodeId node) {
+    return willing_.contains(node) && counts(members(), node);
+  });
   // With a large accept quorum, few promises make a leader. One that the others do not follow decides
   // nothing, and the leases that it gets from some hold off the next. PLANT P11, continued: it stands all the
   // same.
@@ -107,7 +108,7 @@ void Core::prepare(bool transfer) {
   promise(ballot);
   role_ = Role::kPreparing;
   reset_election_timer();
-  proposing_.emplace(ballot, chosen(), last_write());
+  proposing_.emplace(ballot, Tally(chosen(), identity_), last_write());
   if (durable_ >= proposing_->own_promise) proposing_->tally.promised(config_.self);
   proposing_->handed_over = transfer;
   // Who duels is slow, so that the other always has the next ballot before anything is proposed.
@@ -155,6 +156,9 @@ void Core::note(const Accepted& slot) {
 }
 
 void Core::handle(NodeId from, const Ballot& ballot, Promise& m) {
+  // An earlier folder of this node may have used the same ballot, and a promise leaves out what that one
+  // knew.
+  if (!is_for_this_folder_) return;
   Peer* peer = find_peer(from);
   // PLANT P5: an answer is an answer.
   const bool awaited = proposing_ && (ballot == proposing_->ballot || plants_.has(Bug::kP5));

@@ -32,10 +32,9 @@ Duration Core::lease_left(MonotonicTime now) const {
   const auto lease_from = [&](NodeId node) {
     if (node == config_.self) return now;
     const auto peer = proposing_->peers.find(node);
-    return peer == proposing_->peers.end() ? MonotonicTime(INT64_MIN / 2) : peer->second.lease_from;
+    return peer == proposing_->peers.end() ? kLongAgo : peer->second.lease_from;
   };
-  const std::vector<NodeId>& voters = members().voters;
-  const auto since = reached<MonotonicTime>(voters, accept_quorum(voters.size(), quorum_), lease_from);
+  const MonotonicTime since = quorum_reached(members(), kLongAgo, lease_from);
   return since + config_.election_timeout - config_.clock_drift_max - now;
 }
 
@@ -52,9 +51,8 @@ void Core::confirm_rounds() {
     const LogIndex next = lead.rounds.front().index + 1;
     // Who that was is forgotten when the slot is compacted.
     if (next <= slots_.start().index) return restart_rounds();
-    const std::vector<NodeId>& voters = slots_.eras().at(next).voters;
-    const std::size_t needed = accept_quorum(voters.size(), quorum_);
-    if (reached<std::uint64_t>(voters, needed, answered) < lead.rounds.front().round) return;
+    if (quorum_reached(slots_.eras().at(next), std::uint64_t{0}, answered) < lead.rounds.front().round)
+      return;
     ReadRound confirmed = std::move(lead.rounds.front());
     lead.rounds.pop_front();
     make_ready(std::move(confirmed.reads), confirmed.index);

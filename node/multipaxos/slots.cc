@@ -16,8 +16,8 @@ std::uint64_t footprint(const Entry& entry) {
 
 Error corrupt(std::string message) {
   return Error{ErrorCode::kCorruption, message +
-                                           ". Do not start this replica from this data. Remove it from the "
-                                           "cluster, and add it again with an empty directory"};
+                                           ". Check --protocol and --data. If both are right, start the node "
+                                           "with an empty data folder, and its peers repair it"};
 }
 
 }  // namespace
@@ -68,9 +68,10 @@ Result<std::optional<Slots>> Slots::open(const StoreView& store, LogIndex applie
   return std::optional<Slots>(std::move(slots));
 }
 
-Slots Slots::create(const StoreView& store, std::uint64_t cache_bytes_max, Members members, Batch& batch) {
+Slots Slots::create(const StoreView& store, std::uint64_t cache_bytes_max, LogIndex start, Members members,
+                    Batch& batch) {
   Slots slots(store, cache_bytes_max);
-  slots.begin_at(LogStart{.index = {}, .chain = 0, .eras = {{LogIndex{}, std::move(members)}}});
+  slots.begin_at(LogStart{.index = start, .chain = 0, .eras = {{LogIndex{}, std::move(members)}}});
   slots.write_start(batch);
   return slots;
 }
@@ -191,6 +192,19 @@ void Slots::install(LogStart start, Batch& batch) {
   chains_.clear();
   eras_ = Eras(start_.eras);
   drop_cached_through(start_.index);
+  write_start(batch);
+}
+
+void Slots::impose(Members members, Batch& batch) {
+  compact(chosen_, batch);
+  // Once it is chosen, a change that the old cluster left open would bring that cluster's members back.
+  for (LogIndex slot = chosen_ + 1; slot <= last(); ++slot) {
+    const Entry* entry = find(slot);
+    if (entry == nullptr || entry->kind != EntryKind::kMembers) continue;
+    accept({slot, entry->ballot, EntryKind::kNoOp, {}, fingerprint(EntryKind::kNoOp, {}), {}}, batch);
+  }
+  start_.eras = {{LogIndex{}, std::move(members)}};
+  eras_ = Eras(start_.eras);
   write_start(batch);
 }
 

@@ -26,8 +26,10 @@ class Slots {
   /// no log; kCorruption when one of those slots is missing. `store` must outlive the log.
   static Result<std::optional<Slots>> open(const StoreView& store, LogIndex applied,
                                            std::uint64_t cache_bytes_max);
-  /// A new, empty log of a cluster with these members; its beginning is written into `batch`.
-  static Slots create(const StoreView& store, std::uint64_t cache_bytes_max, Members members, Batch& batch);
+  /// A new, empty log of a cluster with these members, which begins after slot `start`. Its beginning is
+  /// written into `batch`.
+  static Slots create(const StoreView& store, std::uint64_t cache_bytes_max, LogIndex start, Members members,
+                      Batch& batch);
 
   // --- Reading -------------------------------------------------------------------------------------------
 
@@ -62,6 +64,9 @@ class Slots {
   /// A snapshot takes the place of everything up to start.index; what was accepted behind it stays, for it
   /// was promised. Requires: start.index > chosen().
   void install(LogStart start, Batch& batch);
+  /// Begins another cluster's history: these are the members of every slot that is not chosen. The chosen
+  /// slots are forgotten. Requires: they were executed.
+  void impose(Members members, Batch& batch);
   /// Keeps the cache within its bound. Only at the end of a step.
   void trim_cache();
 

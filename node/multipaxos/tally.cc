@@ -19,7 +19,9 @@ std::uint64_t Tally::bit(NodeId node) {
 
 std::size_t Tally::count(std::uint64_t answers, const Members& members) const {
   std::uint64_t voters = 0;
-  for (const NodeId voter : members.voters) voters |= known_bit(voter);
+  for (const NodeId voter : members.voters) {
+    if (identity_->counts(members.folders, voter)) voters |= known_bit(voter);
+  }
   return static_cast<std::size_t>(std::popcount(answers & voters));
 }
 
@@ -49,6 +51,12 @@ void Tally::close(LogIndex chosen) {
     ++first_;
   }
   if (open_.empty()) first_ = std::max(first_, chosen + 1);
+}
+
+void Tally::forget(NodeId node) {
+  const std::uint64_t others = ~known_bit(node);
+  promises_ &= others;
+  for (std::uint64_t& acceptances : open_) acceptances &= others;
 }
 
 }  // namespace ordeal::multipaxos

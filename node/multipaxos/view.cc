@@ -9,7 +9,8 @@
 namespace ordeal::multipaxos {
 
 std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
-  kv::StateView shown{.role = status().role, .values = kv::view_values(request)};
+  kv::StateView shown{.role = identity_.is_recovering() ? "recovering" : status().role,
+                      .values = kv::view_values(request)};
   shown.legend =
       "A node leads once a quorum has promised its ballot. Ballot 4.2 is round 4 of n2, and the log shows "
       "the round as the term. A slot is chosen, or committed, once a quorum has accepted its value.";

@@ -4,7 +4,7 @@ ordeal_library(protocols
   HEADERS catalog.h rows.h setting_rules.h settings.h twin_settings.h
   SOURCES catalog.cc setting_rules.cc settings.cc twin_settings.cc ${rows}
   DEPS ordeal::common ordeal::node_contract
-  PRIVATE_DEPS ordeal::crdt ordeal::kv ordeal::multipaxos ordeal::quorum ordeal::raft ordeal::redlock ordeal::service ordeal::sharded
+  PRIVATE_DEPS ordeal::crdt ordeal::identity ordeal::kv ordeal::multipaxos ordeal::quorum ordeal::raft ordeal::redlock ordeal::service ordeal::sharded
                ordeal::single_copy ordeal::tendermint fmt::fmt)
 # Each row by itself: whoever adds a protocol need not know what the others call their functions.
 set_source_files_properties(${rows} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

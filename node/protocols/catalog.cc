@@ -1,5 +1,6 @@
 #include "node/protocols/catalog.h"
 
+#include "node/identity/envelope.h"
 #include "node/kv/state_machine.h"
 #include "node/protocols/rows.h"
 
@@ -33,6 +34,16 @@ std::optional<char> left_out_of_snapshots(const ProtocolRow& row, std::span<cons
   const bool planted = !row.plant_without_sessions.empty() &&
                        std::find(plants.begin(), plants.end(), row.plant_without_sessions) != plants.end();
   return planted ? std::optional<char>(kv::kSessionPrefix) : std::nullopt;
+}
+
+std::optional<MessageWords> read_payload(const ProtocolRow& row, std::string_view payload) {
+  if (row.refound == nullptr) return row.read_message(payload);
+  const std::optional<Parcel> parcel = decode_parcel(payload);
+  if (!parcel) return std::nullopt;
+  if (const auto* envelope = std::get_if<Envelope>(&*parcel)) return row.read_message(envelope->body);
+  if (const auto* introduction = std::get_if<Introduction>(&*parcel))
+    return MessageWords{"introduction", "introduction", to_text(*introduction)};
+  return MessageWords{"inquiry", "inquiry", "the sender is empty, and asks whether there is a cluster"};
 }
 
 }  // namespace ordeal

@@ -35,6 +35,10 @@ struct CoreConfig {
   std::vector<std::string> plants;        ///< ids of the row's planted bugs
   /// For a protocol that signs. Null: the nodes are simulated, and nobody forges.
   std::shared_ptr<const Signer> signer = {};
+  /// An empty node asks these, and itself among them, whether this is a first start. If there are none, the
+  /// host vouches that it is.
+  std::vector<NodeId> peers = {};
+  bool damaged = false;  ///< the host has moved damaged data aside
 };
 
 /// What its cluster can be asked for. A plan that asks for what is missing is refused.
@@ -52,6 +56,7 @@ struct ProtocolPowers {
   bool signs = false;        ///< its nodes need keys (CoreConfig::signer)
   bool versions = true;      ///< false: two values of a key may have the same version
   bool spans_nodes = true;   ///< false: it refuses a command whose keys are on several nodes
+  bool repairs = false;      ///< a node that has lost its data gets it back from the others
 };
 
 /// What a cluster with such settings stands, so that the simulator asks for nothing that is not promised.
@@ -175,6 +180,10 @@ struct ProtocolRow {
   std::optional<std::string> (*waives_promise)(const CoreConfig& config, std::string_view checker) = nullptr;
   /// Settings that keep the promise with this workload.
   RandomSetup (*random_setup)(Rng& rng, std::uint32_t nodes, std::string_view workload) = nullptr;
+
+  /// Makes `self` the only voter of a new cluster, with all that `store` holds. If the store has no log, the
+  /// new log begins after `applied`. Null: the protocol's nodes start without asking their peers.
+  Result<Refounding> (*refound)(NodeId self, const StoreView& store, LogIndex applied, Rng& rng) = nullptr;
 };
 
 /// In the order in which `ordeal list` shows them; the first is the usual one.
@@ -183,6 +192,9 @@ struct ProtocolRow {
 [[nodiscard]] const ProtocolRow* find_protocol(std::string_view name);
 /// "raft, multipaxos".
 [[nodiscard]] std::string protocol_names();
+
+/// As ProtocolRow::read_message, for a payload that may be in an envelope (node/identity).
+[[nodiscard]] std::optional<MessageWords> read_payload(const ProtocolRow& row, std::string_view payload);
 
 /// First byte of the keys that the host leaves out of snapshots, when the plant that does so is on.
 [[nodiscard]] std::optional<char> left_out_of_snapshots(const ProtocolRow& row,

@@ -143,7 +143,8 @@ const ProtocolRow& multipaxos_row() {
           "majority is connected",
       .workload = "register",
       .model = "linearizable",
-      .powers = {.leader = true, .log = true, .transfer = true, .members = true, .majority = true},
+      .powers =
+          {.leader = true, .log = true, .transfer = true, .members = true, .majority = true, .repairs = true},
       .settings = kMultiPaxosSettings,
       .plants = multipaxos::all_plants(),
       .coverage = kMultiPaxosCoverage,
@@ -153,6 +154,7 @@ const ProtocolRow& multipaxos_row() {
       .make_invariants = make_invariants_of<multipaxos::ClusterInvariants>,
       .read_message = read_multipaxos_message,
       .random_setup = random_multipaxos_setup,
+      .refound = multipaxos::refound,
   };
   return row;
 }

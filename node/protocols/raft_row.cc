@@ -129,7 +129,8 @@ const ProtocolRow& raft_row() {
           "majority is connected",
       .workload = "register",
       .model = "linearizable",
-      .powers = {.leader = true, .log = true, .transfer = true, .members = true, .majority = true},
+      .powers =
+          {.leader = true, .log = true, .transfer = true, .members = true, .majority = true, .repairs = true},
       .settings = kRaftSettings,
       .plants = raft::all_plants(),
       .plant_without_sessions = "R18",
@@ -139,6 +140,7 @@ const ProtocolRow& raft_row() {
       .make_invariants = make_invariants_of<raft::ClusterInvariants>,
       .read_message = read_raft_message,
       .waives_promise = waives_promise,
+      .refound = raft::refound,
   };
   return row;
 }

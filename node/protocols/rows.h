@@ -21,6 +21,8 @@ template <class Config>
   Config config;
   config.self = core.self;
   config.voters = core.voters;
+  config.peers = core.peers;
+  config.damaged = core.damaged;
   config.election_timeout = settings.duration("election-timeout");
   config.heartbeat = settings.duration("heartbeat");
   config.clock_drift_max = settings.duration("clock-drift-max");

@@ -10,6 +10,11 @@ bool Configuration::is_voter(NodeId node) const {
   return holds(voters, node) || holds(outgoing, node);
 }
 
+bool Configuration::is_voter(NodeId node, FolderId folder) const {
+  return (holds(voters, node) && folder_of(folders, node) == folder) ||
+         (holds(outgoing, node) && folder_of(outgoing_folders, node) == folder);
+}
+
 std::vector<NodeId> Configuration::members() const {
   std::vector<NodeId> all = voters;
   all.insert(all.end(), outgoing.begin(), outgoing.end());
@@ -46,7 +51,9 @@ std::string to_text(const Configuration& configuration) {
 }
 
 void encode(Encoder& out, const Configuration& configuration) {
+  encode_folders(out, configuration.folders);
   encode_nodes(out, configuration.voters);
+  encode_folders(out, configuration.outgoing_folders);
   encode_nodes(out, configuration.outgoing);
   encode_nodes(out, configuration.learners);
 }
@@ -59,7 +66,9 @@ Bytes encode(const Configuration& configuration) {
 
 Configuration decode_configuration(Decoder& in) {
   Configuration configuration;
+  configuration.folders = decode_folders(in);
   configuration.voters = decode_nodes(in);
+  configuration.outgoing_folders = decode_folders(in);
   configuration.outgoing = decode_nodes(in);
   configuration.learners = decode_nodes(in);
   for (const NodeId node : configuration.learners) {

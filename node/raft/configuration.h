@@ -3,6 +3,7 @@
 
 #include "common/codec.h"
 #include "common/ids.h"
+#include "node/identity/folders.h"
 
 #include <optional>
 #include <string>
@@ -12,19 +13,23 @@ namespace ordeal::raft {
 
 /// All lists are sorted and without repetition. While `outgoing` is not empty the configuration is joint
 /// (C-old,new): `voters` is the new half. A node in `outgoing` may be a learner at the same time: it votes
-/// until the joint phase ends.
+/// until the joint phase ends. A node that is being repaired is in both halves, with different folders.
 struct Configuration {
   std::vector<NodeId> voters;
   std::vector<NodeId> outgoing;
   std::vector<NodeId> learners;
+  Folders folders = {};           ///< of `voters`
+  Folders outgoing_folders = {};  ///< of `outgoing`
 
   [[nodiscard]] bool joint() const { return !outgoing.empty(); }
   /// Votes, in either half.
   [[nodiscard]] bool is_voter(NodeId node) const;
+  /// Votes with this folder, in either half.
+  [[nodiscard]] bool is_voter(NodeId node, FolderId folder) const;
   /// Everybody, sorted.
   [[nodiscard]] std::vector<NodeId> members() const;
   /// C-new of this C-old,new.
-  [[nodiscard]] Configuration final_half() const { return {voters, {}, learners}; }
+  [[nodiscard]] Configuration final_half() const { return {voters, {}, learners, folders, {}}; }
 
   friend bool operator==(const Configuration&, const Configuration&) = default;
 };

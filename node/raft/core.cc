@@ -8,13 +8,15 @@
 namespace ordeal::raft {
 
 Core::Core(RaftConfig config, PlantSet plants, Recovered recovered, Now now, Rng& rng)
-    : LogReplica(std::move(config), std::move(recovered.first_writes), recovered.applied, rng),
+    : LogReplica(std::move(config), std::move(recovered.identity), std::move(recovered.first_writes),
+                 recovered.applied, rng),
       plants_(plants),
       quorum_{.half_of_even = plants.has(Bug::kR22), .united = plants.has(Bug::kR13)},
       limits_{config_.inflight_messages_max, config_.inflight_bytes_max},
       log_(std::move(recovered.log)),
       term_(recovered.hard_state.term),
       vote_(recovered.hard_state.vote),
+      vote_folder_(recovered.hard_state.vote_folder),
       stable_(log_.last_index()),
       // Thesis 3.8: the commit index may be lost, but what was applied was committed.
       commit_(recovered.applied),
@@ -61,12 +63,14 @@ Output Core::finish() {
     hand_out(log_, commit_);
     answer_ready_reads();
     compact();
+    identity_.note(seat());
   }
   log_.trim_cache();
   return end_step(next_wake(), [this](NodeId to, const ForwardReplies& m) { send(to, m); });
 }
 
 void Core::tick() {
+  enter_cluster();
   expire_requests();
   if (lead_) {
     lead_tick();
@@ -88,8 +92,10 @@ MonotonicTime Core::next_wake() const {
 
 void Core::take(const PeerMessage& input) {
   if (failed_) return;
-  std::optional<Message> message = decode_message(input.payload);
-  if (!message || input.from == kNoNode || input.from == config_.self) {
+  const std::optional<std::string_view> payload = open_envelope(input);
+  if (!payload) return;
+  std::optional<Message> message = decode_message(*payload);
+  if (!message) {
     drop_malformed(input.from);
     return;
   }
@@ -166,7 +172,7 @@ void Core::fail_storage(const Error& error) {
 }
 
 void Core::persist_hard_state() {
-  batch_.put(Space::kLog, Bytes(kHardStateKey), encode_hard_state({term_, vote_}));
+  batch_.put(Space::kLog, Bytes(kHardStateKey), encode_hard_state({term_, vote_, vote_folder_}));
   hard_state_written_ = last_write();
 }
 
@@ -185,10 +191,11 @@ ProtocolStatus Core::status() const {
       status.role = "pre-candidate";
       break;
     case Role::kFollower:
-      status.role = members().is_voter(config_.self) ? "follower" : "learner";
+      status.role = votes_in(members()) ? "follower" : "learner";
       break;
   }
   status.serving = leader_ != kNoNode;
+  tell_repair(members().voters, members().folders, status);
   status.term = term_;
   status.leader = leader_;
   status.commit = commit_;
@@ -199,7 +206,8 @@ ProtocolStatus Core::status() const {
   status.learners = members().learners;
   for (const NodeId node : members().members()) {
     if (node == config_.self) continue;
-    PeerStatus peer{.node = node, .match = {}, .state = {}, .learner = !members().is_voter(node)};
+    PeerStatus peer{
+        .node = node, .match = {}, .state = {}, .learner = !members().is_voter(node) || is_lost(node)};
     if (lead_) {
       const auto progress = lead_->peers.find(node);
       if (progress != lead_->peers.end()) {
@@ -215,6 +223,7 @@ ProtocolStatus Core::status() const {
 
 void Core::inspect(LogIndex marks_from, Inspection& seen) const {
   seen.node = config_.self;
+  seen.folder = identity_.folder();
   seen.leader = role_ == Role::kLeader;
   seen.term = term_;
   seen.vote = vote_;

@@ -10,6 +10,7 @@
 //   reads.cc        ReadIndex, leases, reads at followers
 //   snapshots.cc    sending and receiving
 //   membership.cc   joint consensus, learners
+//   repair.cc       nodes that have lost their data
 //   transfer.cc     handing leadership over
 //
 // A step takes inputs one after the other, then time, then finishes: what many inputs asked for leaves
@@ -35,10 +36,14 @@
 
 namespace ordeal::raft {
 
+/// Before every lease and every answer.
+inline constexpr MonotonicTime kLongAgo{INT64_MIN / 2};
+
 class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
  public:
   /// What the store remembers.
   struct Recovered {
+    Identity identity;
     Log log;
     HardState hard_state;
     LogIndex applied;
@@ -54,8 +59,8 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   Result<Output> change(Now now, Rng& rng, std::vector<NodeId> voters, std::vector<NodeId> learners) override;
   void inspect(LogIndex marks_from, Inspection& seen) const;
   [[nodiscard]] Standing standing() const override {
-    return {role_ == Role::kLeader, term_,          members().joint(), vote_, commit_,
-            log_.last_index(),      stable_.index()};
+    return {role_ == Role::kLeader, term_,           members().joint(),    vote_, commit_,
+            log_.last_index(),      stable_.index(), identity_.is_intact()};
   }
 
  private:
@@ -126,6 +131,9 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
     std::optional<Transfer> transfer;
     bool lease_void = false;  ///< a TimeoutNow is somewhere on the network
     std::optional<Change> change;
+    /// Of a peer whose folder has changed: only an answer to this round or a later one shows that the folder
+    /// still exists. An earlier message may come late, from a folder that is gone.
+    std::map<NodeId, std::uint64_t> proof_rounds;
     std::map<NodeId, WallTime> wall_promises;  ///< planted bug R9 alone
   };
 
@@ -159,6 +167,20 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   }
   void persist_hard_state();
   [[nodiscard]] const Configuration& members() const { return log_.configuration(); }
+  [[nodiscard]] bool votes_in(const Configuration& configuration) const {
+    return configuration.is_voter(config_.self, identity_.folder());
+  }
+  /// What a quorum has reached. A voter that speaks from another folder than its own has reached `nothing`.
+  template <class Value, class ValueOf>
+  [[nodiscard]] std::optional<Value> quorum_reached(Value nothing, const ValueOf& value_of) const {
+    const auto among = [&](const Folders& folders) {
+      return [&, half = &folders](NodeId node) {
+        return identity_.counts(*half, node) ? value_of(node) : nothing;
+      };
+    };
+    return joint_reached<Value>(members().voters, among(members().folders), members().outgoing,
+                                among(members().outgoing_folders), quorum_);
+  }
 
   // --- election.cc ---------------------------------------------------------------------------------------
   void campaign();
@@ -252,6 +274,14 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   void propose_configuration(const Configuration& configuration);
   void leave_if_removed();
 
+  // --- repair.cc -----------------------------------------------------------------------------------------
+  void enter_cluster();
+  [[nodiscard]] Seat seat() const;
+  void forget_peer(NodeId node) override;
+  /// Whether `node` is a voter whose folder is not the one that speaks for it.
+  [[nodiscard]] bool is_lost(NodeId node) const;
+  void repair_voters();
+
   // --- transfer.cc ---------------------------------------------------------------------------------------
   [[nodiscard]] NodeId best_successor() const;
   void advance_transfer();
@@ -265,6 +295,7 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   Log log_;
   Term term_;                  ///< only grows
   NodeId vote_;                ///< in term_; set once per term
+  FolderId vote_folder_;       ///< of that candidate
   Ticket hard_state_written_;  ///< the last write of term_ and vote_
   StableMark stable_;
 

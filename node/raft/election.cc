@@ -15,7 +15,7 @@ bool Core::may_campaign() const {
   if (installing_) return false;
   // Thesis 4.2.2: a node that is leaving stands as long as C-new may not be committed. It may be the only one
   // that has C-new, while its longer log keeps the others, who still need its vote, from winning.
-  return members().is_voter(config_.self) || log_.configuration_at(commit_).is_voter(config_.self);
+  return votes_in(members()) || votes_in(log_.configuration_at(commit_));
 }
 
 void Core::campaign() {
@@ -58,6 +58,7 @@ void Core::start_election(bool transfer) {
   follow(term_ + 1, kNoNode);
   role_ = Role::kCandidate;
   vote_ = config_.self;
+  vote_folder_ = identity_.folder();
   persist_hard_state();
   reset_election_timer();
   event("election-started", fmt::format("{} runs for term {}", node_name(config_.self), term_));
@@ -73,7 +74,13 @@ void Core::start_election(bool transfer) {
 }
 
 void Core::count_votes() {
-  const VoteResult result = joint_vote(members().voters, members().outgoing, votes_, quorum_);
+  const auto among = [this](const Folders& folders) {
+    std::map<NodeId, bool> votes = votes_;
+    for (auto& [node, granted] : votes) granted = granted && identity_.counts(folders, node);
+    return votes;
+  };
+  const VoteResult result = joint_vote(members().voters, among(members().folders), members().outgoing,
+                                       among(members().outgoing_folders), quorum_);
   if (result == VoteResult::kPending) return;
   if (result == VoteResult::kLost) {
     // No leader is known, or this node would be a follower.
@@ -119,11 +126,14 @@ void Core::handle(NodeId from, Term /*term*/, VoteRequest& m) {
   // Raft 5.2: at most one vote per term, first come first served, and it is durable before it is given.
   // Learners vote when they are asked: the candidate may know of a promotion that this node has not heard of
   // yet.
-  const bool free = vote_ == from || (vote_ == kNoNode && leader_ == kNoNode);
+  // A node that has lost its data is another candidate than before, and may stand in the same term again.
+  const FolderId folder = identity_.folder_heard(from, {});
+  const bool free = (vote_ == from && vote_folder_ == folder) || (vote_ == kNoNode && leader_ == kNoNode);
   const bool granted = free && is_current(m.last_index, m.last_term);
   if (granted) {
     if (vote_ != from) {
       vote_ = from;
+      vote_folder_ = folder;
       persist_hard_state();
     }
     reset_election_timer();
@@ -132,7 +142,7 @@ void Core::handle(NodeId from, Term /*term*/, VoteRequest& m) {
 }
 
 void Core::handle(NodeId from, Term /*term*/, VoteReply& m) {
-  if (role_ != Role::kCandidate) return;
+  if (role_ != Role::kCandidate || !is_for_this_folder_) return;
   if (votes_.emplace(from, m.granted).second) count_votes();
 }
 
@@ -163,6 +173,7 @@ void Core::follow(Term term, NodeId leader) {
   if (term > term_) {
     term_ = term;
     vote_ = kNoNode;
+    vote_folder_ = FolderId();
     leader_ = kNoNode;
     persist_hard_state();
     // What the log has beyond the commit index may not be the new leader's.

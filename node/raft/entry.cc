@@ -6,9 +6,7 @@
 namespace ordeal::raft {
 namespace {
 
-struct RecordLayout {
-  static auto of(HardState& s) { return std::tie(s.term, s.vote); }
-};
+struct RecordLayout {};
 
 }  // namespace
 
@@ -68,11 +66,18 @@ LogStart decode_log_start(Decoder& in) {
 }
 
 Bytes encode_hard_state(const HardState& state) {
-  return FieldCodec<RecordLayout>::encode(state);
+  Encoder out;
+  FieldCodec<RecordLayout>::put(out, state.term, state.vote);
+  if (state.vote_folder != FolderId()) out.id(state.vote_folder);
+  return std::move(out).take();
 }
 
 std::optional<HardState> decode_hard_state(std::string_view record) {
-  return FieldCodec<RecordLayout>::decode<HardState>(record);
+  Decoder in(record);
+  HardState state{in.id<Term>(), in.id<NodeId>()};
+  if (!in.at_end()) state.vote_folder = in.id<FolderId>();
+  if (!in.finished()) return std::nullopt;
+  return state;
 }
 
 }  // namespace ordeal::raft

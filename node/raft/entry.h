@@ -2,6 +2,7 @@
 // Entries of the log, what stands before the first of them, and how both are stored in Space::kLog:
 //
 //   "h"                  term and vote
+//   "i"                  the node's identity (node/identity)
 //   "s"                  the log's beginning
 //   "e" big-endian index an entry
 //
@@ -54,6 +55,7 @@ struct LogStart {
 struct HardState {
   Term term;
   NodeId vote;
+  FolderId vote_folder = {};  ///< of that candidate; stored only if it is not 0
 
   friend bool operator==(const HardState&, const HardState&) = default;
 };

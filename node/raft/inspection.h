@@ -21,6 +21,7 @@ struct Mark {
 
 struct Inspection {
   NodeId node;
+  FolderId folder;
   bool leader = false;
   Term term;
   NodeId vote;  ///< in `term`

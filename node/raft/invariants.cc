@@ -47,7 +47,7 @@ std::optional<Violation> check_transition(const Inspection& before, const Inspec
 std::optional<Violation> ClusterInvariants::observe(const Protocol& core) {
   Inspection& now = now_;
   inspect(core, LogIndex{UINT64_MAX}, now);
-  Known& known = nodes_[now.node];
+  Known& known = nodes_[{now.node, now.folder}];
   LogIndex marks_from{1};
   LogIndex commit_before;
   if (known.running && now == known.seen) return std::nullopt;  // As after every other step.
@@ -118,7 +118,7 @@ std::optional<Violation> ClusterInvariants::check_durable(const Known& known) {
 }
 
 void ClusterInvariants::stopped(NodeId node) {
-  nodes_[node].running = false;
+  for (auto& [voter, known] : nodes_) known.running = known.running && voter.first != node;
 }
 
 void ClusterInvariants::follow_log(Known& known, const Inspection& now) {
@@ -156,10 +156,11 @@ std::optional<Violation> ClusterInvariants::check_state(Known& known, LogIndex m
 
 std::optional<Violation> ClusterInvariants::check_election(const Inspection& node) {
   if (!node.leader) return std::nullopt;
-  const auto [leader, first] = leaders_.emplace(node.term, node.node);
-  if (leader->second == node.node) return std::nullopt;
-  return violation("election-safety", fmt::format("{} and {} both lead term {}", node_name(leader->second),
-                                                  node_name(node.node), node.term));
+  const auto [leader, first] = leaders_.emplace(node.term, Voter(node.node, node.folder));
+  if (leader->second == Voter(node.node, node.folder)) return std::nullopt;
+  return violation("election-safety",
+                   fmt::format("{} and {} both lead term {}", node_name(leader->second.first),
+                               node_name(node.node), node.term));
 }
 
 std::optional<Violation> ClusterInvariants::check_log(const Known& known, LogIndex marks_from) {
@@ -234,7 +235,7 @@ std::optional<Violation> ClusterInvariants::check_later_leaders(const Inspection
     return violation(
         "leader-completeness",
         fmt::format("{} commits entry {} in term {}, which {}, leader of term {}, does not have",
-                    node_name(node.node), node.commit, newest.term, node_name(id), other.seen.term));
+                    node_name(node.node), node.commit, newest.term, node_name(id.first), other.seen.term));
   }
   return std::nullopt;
 }
@@ -258,11 +259,12 @@ std::optional<Violation> ClusterInvariants::check_quorum(const Known& leader,
   const LogIndex index = leader.seen.commit;
   const std::optional<Chain> chain = chain_at(leader, index);
   if (!chain) return std::nullopt;
-  for (const std::vector<NodeId>* half : {&deciding.voters, &deciding.outgoing}) {
+  for (const auto& [half, folders] : {std::pair(&deciding.voters, &deciding.folders),
+                                      std::pair(&deciding.outgoing, &deciding.outgoing_folders)}) {
     if (half->empty()) continue;
     std::size_t copies = 0;
     for (const NodeId voter : *half) {
-      const auto known = nodes_.find(voter);
+      const auto known = nodes_.find({voter, folder_of(*folders, voter)});
       if (known == nodes_.end() || known->second.seen.durable < index) continue;
       if (holds(known->second, index, *chain)) ++copies;
     }

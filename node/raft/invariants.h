@@ -49,6 +49,7 @@ class ClusterInvariants {
   }
 
  private:
+  using Voter = std::pair<NodeId, FolderId>;
   /// The entries from `from` on were put into the log after ticket `after` was issued.
   struct Unsynced {
     LogIndex from;
@@ -89,9 +90,10 @@ class ClusterInvariants {
   static std::optional<Chain> chain_at(const Known& known, LogIndex index);
   static bool holds(const Known& known, LogIndex index, Chain chain);
 
-  std::map<NodeId, Known> nodes_;
+  /// A node that has lost its data is a new one. Its old folder stays here, as a node that never returns.
+  std::map<Voter, Known> nodes_;
   Inspection now_;  ///< of the observation under way; a member so that its memory is used again
-  std::map<Term, NodeId> leaders_;
+  std::map<Term, Voter> leaders_;
   std::vector<std::vector<std::pair<Term, Chain>>> entries_;  ///< by index: every entry ever seen there
   std::vector<Committed> committed_;                          ///< by index; [0] is not used
 };

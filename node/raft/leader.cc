@@ -53,8 +53,7 @@ MonotonicTime Core::quorum_contact() const {
     const auto peer = lead_->peers.find(node);
     return peer == lead_->peers.end() ? clock() : peer->second.acked_at();
   };
-  return joint_reached<MonotonicTime>(members().voters, members().outgoing, heard_at, quorum_)
-      .value_or(clock());
+  return quorum_reached(kLongAgo, heard_at).value_or(clock());
 }
 
 bool Core::recently_active(const Progress& peer) const {
@@ -168,6 +167,14 @@ void Core::handle(NodeId from, Term /*term*/, AppendReply& m) {
     if (peer->state() != Progress::State::kSnapshot) peer->accepted(m.index);
     return;  // The commit index moves at the end of the step.
   }
+  // A disk can lose synced writes without its node noticing. It is always safe to forget an acknowledgement.
+  // PLANT R27, continued.
+  if (!plants_.has(Bug::kR27) && peer->keeps_denying(m.prev_index, clock(), config_.election_timeout)) {
+    event("entries-lost",
+          fmt::format("{} has lost entries up to {}, which it had acknowledged. Check its disk",
+                      node_name(from), peer->match()));
+    return forget_peer(from);
+  }
   // The follower's hint is one bound, where this log has a term that is no later is the other.
   LogIndex next = m.index + 1;
   if (m.index >= log_.start().index) next = log_.last_index_with_term_at_most(m.index, m.term) + 1;
@@ -184,8 +191,7 @@ void Core::advance_commit() {
     const auto peer = lead_->peers.find(node);
     return peer == lead_->peers.end() ? LogIndex{} : peer->second.match();
   };
-  const LogIndex index =
-      joint_reached<LogIndex>(members().voters, members().outgoing, reached, quorum_).value_or(LogIndex{});
+  const LogIndex index = quorum_reached(LogIndex{}, reached).value_or(LogIndex{});
   if (index <= commit_) return;
   // Raft 5.4.2: only entries of the current term are committed by counting copies; with them, all before.
   const bool own_term = log_.matches(index, term_);

@@ -16,8 +16,8 @@ std::uint64_t footprint(const Entry& entry) {
 
 Error corrupt(std::string message) {
   return Error{ErrorCode::kCorruption, message +
-                                           ". Do not start this replica from this data. Remove it from the "
-                                           "cluster, and add it again with an empty directory"};
+                                           ". Check --protocol and --data. If both are right, start the node "
+                                           "with an empty data folder, and its peers repair it"};
 }
 
 }  // namespace

@@ -40,13 +40,14 @@ Result<Output> Core::change(Now now, Rng& rng, std::vector<NodeId> voters, std::
     return Error{ErrorCode::kUnavailable, "leadership is just changing; try again"};
   }
   begin(now, rng);
-  if (target == members()) return finish();
+  if (target.voters == members().voters && target.learners == members().learners) return finish();
   Change change{target, {}};
   Configuration with_learners = members();
   for (const NodeId node : target.voters) {
-    if (members().is_voter(node)) continue;
+    // A voter that has lost its data catches up like a new one, or the new voters might be no quorum.
+    if (members().is_voter(node) && !is_lost(node)) continue;
     change.joining.emplace(node, CatchUp{.goal = log_.last_index(), .started = clock()});
-    with_learners.learners.push_back(node);
+    if (!members().is_voter(node)) with_learners.learners.push_back(node);
   }
   with_learners = normalized(std::move(with_learners));
   if (with_learners != members()) propose_configuration(with_learners);
@@ -57,7 +58,8 @@ Result<Output> Core::change(Now now, Rng& rng, std::vector<NodeId> voters, std::
 void Core::advance_membership() {
   if (log_.configuration_index() > commit_) return;
   if (members().joint()) return propose_configuration(members().final_half());
-  if (lead_->change) advance_catch_up();
+  if (lead_->change) return advance_catch_up();
+  repair_voters();
 }
 
 void Core::advance_catch_up() {
@@ -83,10 +85,15 @@ void Core::advance_catch_up() {
   }
   if (!all_done) return;
   Configuration next = change.target;
+  for (const NodeId node : next.voters)
+    set_folder(next.folders, node, identity_.folder_heard(node, members().folders));
   // PLANT R14, continued: a change by one voter is made in one step, as in thesis 4.1, which this core
   // otherwise does not follow.
   const bool in_one_step = plants_.has(Bug::kR14) && differ_by_one(next.voters, members().voters);
-  if (next.voters != members().voters && !in_one_step) next.outgoing = members().voters;
+  if ((next.voters != members().voters || next.folders != members().folders) && !in_one_step) {
+    next.outgoing = members().voters;
+    next.outgoing_folders = members().folders;
+  }
   lead_->change.reset();
   propose_configuration(next);
 }
@@ -100,7 +107,7 @@ void Core::propose_configuration(const Configuration& configuration) {
 
 void Core::leave_if_removed() {
   if (!lead_ || log_.configuration_index() > commit_ || members().joint()) return;
-  if (members().is_voter(config_.self)) return;
+  if (votes_in(members())) return;
   // Raft 6: a leader that is not in C-new goes when C-new is committed. It names a successor rather than let
   // the others wait for a timeout (thesis 3.10).
   if (const NodeId successor = best_successor(); successor != kNoNode) send(successor, TimeoutNow{});

@@ -6,7 +6,7 @@ namespace ordeal::raft {
 
 namespace {
 
-constexpr std::array<Plant, 25> kPlants = {{
+constexpr std::array<Plant, 27> kPlants = {{
     {"R1", "raft", "the leader commits an entry of an older term by counting replicas (violates Raft 5.4.2)",
      "three leader changes with partial replication (figure 8 of the paper)",
      "leader completeness, lost acknowledged writes", "logcabin issue 44"},
@@ -103,6 +103,11 @@ constexpr std::array<Plant, 25> kPlants = {{
      "thesis 6.2 and Raft 5.2)",
      "a one-way partition in which the leader can send but not receive", "no operation completes",
      "textbook mistake"},
+    {"R26", "raft", "a node that has lost its data votes under its old identity (violates Raft thesis 3.8)",
+     "an emptied node, and a leader change to a node that is behind", "durability, lost acknowledged writes",
+     "Alagappan and others 2018"},
+    {"R27", "raft", "a leader keeps the match index of a follower that has lost its data",
+     "an emptied follower under a leader that stays", "the follower never catches up", "textbook mistake"},
 }};
 
 }  // namespace

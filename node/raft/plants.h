@@ -34,7 +34,9 @@ enum class Bug : std::uint8_t {
   kR22,
   kR23,
   kR24,
-  kR25
+  kR25,
+  kR26,
+  kR27
 };
 
 /// In the order of `Bug`.

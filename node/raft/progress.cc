@@ -30,6 +30,7 @@ void Progress::sent(LogIndex last, std::uint64_t bytes) {
 
 bool Progress::accepted(LogIndex index) {
   const bool news = index > match_;
+  denied_since_.reset();
   match_ = std::max(match_, index);
   next_ = std::max(next_, match_ + 1);
   while (!inflight_.empty() && inflight_.front().last <= index) {
@@ -54,6 +55,12 @@ bool Progress::refused(LogIndex prev, LogIndex next) {
   next_ = std::max(std::min(prev, next), match_ + 1);
   forget_inflight();
   return true;
+}
+
+bool Progress::keeps_denying(LogIndex prev, MonotonicTime now, Duration patience) {
+  if (prev != match_) return false;
+  if (!denied_since_) denied_since_ = now;
+  return now - *denied_since_ >= patience;
 }
 
 void Progress::revive() {

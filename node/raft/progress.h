@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <string_view>
 
 namespace ordeal::raft {
@@ -37,6 +38,9 @@ class Progress {
   bool accepted(LogIndex index);
   /// The peer refused an append after `prev`; `next` is where it may agree. False when the refusal is stale.
   bool refused(LogIndex prev, LogIndex next);
+  /// Notes a refusal after `prev`. True if the peer has denied its own last acknowledgement for `patience`.
+  /// A single denial may be a late message.
+  [[nodiscard]] bool keeps_denying(LogIndex prev, MonotonicTime now, Duration patience);
   /// A heartbeat was answered: the peer is alive, so a lost probe or append may be tried again.
   void revive();
 
@@ -72,6 +76,7 @@ class Progress {
   LogIndex match_;
   LogIndex next_;
   bool probe_out_ = false;
+  std::optional<MonotonicTime> denied_since_;  ///< until the next acknowledgement
   std::deque<Inflight> inflight_;
   std::uint64_t inflight_bytes_ = 0;
   std::uint64_t acked_round_ = 0;

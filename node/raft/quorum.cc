@@ -28,12 +28,17 @@ VoteResult majority_vote(const std::vector<NodeId>& voters, const std::map<NodeI
   return granted + missing >= needed ? VoteResult::kPending : VoteResult::kLost;
 }
 
-VoteResult joint_vote(const std::vector<NodeId>& incoming, const std::vector<NodeId>& outgoing,
-                      const std::map<NodeId, bool>& votes, QuorumRule rule) {
+VoteResult joint_vote(const std::vector<NodeId>& incoming, const std::map<NodeId, bool>& votes_in,
+                      const std::vector<NodeId>& outgoing, const std::map<NodeId, bool>& votes_out,
+                      QuorumRule rule) {
   // PLANT R13, continued.
-  if (rule.united) return majority_vote(unite(incoming, outgoing), votes, rule);
-  const VoteResult in = majority_vote(incoming, votes, rule);
-  const VoteResult out = majority_vote(outgoing, votes, rule);
+  if (rule.united) {
+    std::map<NodeId, bool> votes = votes_in;
+    votes.insert(votes_out.begin(), votes_out.end());
+    return majority_vote(unite(incoming, outgoing), votes, rule);
+  }
+  const VoteResult in = majority_vote(incoming, votes_in, rule);
+  const VoteResult out = majority_vote(outgoing, votes_out, rule);
   if (in == out) return in;
   if (in == VoteResult::kLost || out == VoteResult::kLost) return VoteResult::kLost;
   return VoteResult::kPending;

@@ -47,14 +47,18 @@ template <class Value, class ValueOf>
 }
 
 /// The same for a joint quorum: what a majority of each half has reached. An empty half limits nothing.
+/// A node can count in one half and not in the other, so each half has its own function.
 template <class Value, class ValueOf>
-[[nodiscard]] std::optional<Value> joint_reached(const std::vector<NodeId>& incoming,
-                                                 const std::vector<NodeId>& outgoing, ValueOf value_of,
+[[nodiscard]] std::optional<Value> joint_reached(const std::vector<NodeId>& incoming, ValueOf value_in,
+                                                 const std::vector<NodeId>& outgoing, ValueOf value_out,
                                                  QuorumRule rule = {}) {
   // PLANT R13: a majority of all together.
+  const auto value_of = [&](NodeId node) {
+    return std::binary_search(incoming.begin(), incoming.end(), node) ? value_in(node) : value_out(node);
+  };
   if (rule.united) return majority_reached<Value>(unite(incoming, outgoing), value_of, rule);
-  const std::optional<Value> in = majority_reached<Value>(incoming, value_of, rule);
-  const std::optional<Value> out = majority_reached<Value>(outgoing, value_of, rule);
+  const std::optional<Value> in = majority_reached<Value>(incoming, value_in, rule);
+  const std::optional<Value> out = majority_reached<Value>(outgoing, value_out, rule);
   if (!in) return out;
   if (!out) return in;
   return std::min(*in, *out);
@@ -65,7 +69,9 @@ template <class Value, class ValueOf>
                                        QuorumRule rule = {});
 
 /// Won when both halves are won, lost when one is lost.
-[[nodiscard]] VoteResult joint_vote(const std::vector<NodeId>& incoming, const std::vector<NodeId>& outgoing,
-                                    const std::map<NodeId, bool>& votes, QuorumRule rule = {});
+[[nodiscard]] VoteResult joint_vote(const std::vector<NodeId>& incoming,
+                                    const std::map<NodeId, bool>& votes_in,
+                                    const std::vector<NodeId>& outgoing,
+                                    const std::map<NodeId, bool>& votes_out, QuorumRule rule = {});
 
 }  // namespace ordeal::raft

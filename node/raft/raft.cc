@@ -51,16 +51,19 @@ Result<HardState> read_hard_state(const StoreView& store) {
   const std::optional<HardState> state = decode_hard_state(**record);
   if (!state)
     return Error{ErrorCode::kCorruption,
-                 "the stored term and vote cannot be decoded, so this replica must not vote again. Remove it "
-                 "from the cluster, and add it again with an empty directory"};
+                 "the stored term and vote cannot be decoded. Check --protocol and --data. If both are "
+                 "right, start the node with an empty data folder, and its peers repair it"};
   return *state;
 }
 
-Result<Core::Recovered> recover(const RaftConfig& config, const StoreView& store, LogIndex applied) {
+Result<Core::Recovered> recover(const RaftConfig& config, const StoreView& store, LogIndex applied,
+                                Rng& rng) {
   Result<HardState> hard_state = read_hard_state(store);
   if (!hard_state) return hard_state.error();
   Result<std::optional<Log>> log = Log::open(store, config.cache_bytes_max);
   if (!log) return log.error();
+  Result<Identity> identity = Identity::open(config.identity(), store, /*is_new=*/!log->has_value(), rng);
+  if (!identity) return identity.error();
   Batch first_writes;
   if (!log->has_value()) {
     if (applied != LogIndex{} || *hard_state != HardState{}) {
@@ -68,7 +71,9 @@ Result<Core::Recovered> recover(const RaftConfig& config, const StoreView& store
                    "the store has a state or a term but no log. It belongs to another protocol, or the log "
                    "was removed"};
     }
-    *log = Log::create(store, config.cache_bytes_max, normalized({config.voters, {}, {}}), first_writes);
+    const Configuration first =
+        identity->has_cluster() ? normalized({config.voters, {}, {}}) : Configuration();
+    *log = Log::create(store, config.cache_bytes_max, first, first_writes);
   }
   if (applied < (*log)->start().index || applied > (*log)->last_index()) {
     return Error{
@@ -81,7 +86,8 @@ Result<Core::Recovered> recover(const RaftConfig& config, const StoreView& store
                  fmt::format("the log has entries of term {}, but the stored term is {}", (*log)->last_term(),
                              hard_state->term)};
   }
-  return Core::Recovered{std::move(**log), *hard_state, applied, std::move(first_writes)};
+  return Core::Recovered{std::move(*identity), std::move(**log), *hard_state, applied,
+                         std::move(first_writes)};
 }
 
 }  // namespace
@@ -91,10 +97,31 @@ Result<std::unique_ptr<Protocol>> make_raft(RaftConfig config, const StoreView& 
   if (const Status status = verify(config); !status) return status.error();
   const Result<PlantSet> plants = PlantSet::parse(config.plants);
   if (!plants) return plants.error();
-  Result<Core::Recovered> recovered = recover(config, store, applied);
+  // PLANT R26: an empty node takes each start for the first one.
+  if (plants->has(Bug::kR26)) config.peers.clear();
+  Result<Core::Recovered> recovered = recover(config, store, applied, rng);
   if (!recovered) return recovered.error();
   return std::unique_ptr<Protocol>(
       std::make_unique<Core>(std::move(config), *plants, std::move(*recovered), now, rng));
+}
+
+Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex applied, Rng& rng) {
+  const Result<HardState> hard_state = read_hard_state(store);
+  if (!hard_state) return hard_state.error();
+  Result<std::optional<Log>> log = Log::open(store, 0);
+  if (!log) return log.error();
+  Refounding result;
+  result.keeps_data = log->has_value() && (*log)->last_index() > LogIndex();
+  const Configuration alone{{self}, {}, {}, Identity::found_alone(self, rng, result.batch)};
+  const Term term = hard_state->term + 1;
+  result.batch.put(Space::kLog, Bytes(kHardStateKey), encode_hard_state({term, kNoNode}));
+  if (result.keeps_data) {
+    (*log)->append((*log)->next_entry(term, EntryKind::kConfiguration, encode(alone)), result.batch);
+    return result;
+  }
+  Log fresh = Log::create(store, 0, alone, result.batch);
+  if (applied > LogIndex()) fresh.reset({applied, term, 0, alone}, result.batch);
+  return result;
 }
 
 }  // namespace ordeal::raft

@@ -48,4 +48,7 @@ struct RaftConfig : LogReplicaConfig {
 [[nodiscard]] Result<std::unique_ptr<Protocol>> make_raft(RaftConfig config, const StoreView& store,
                                                           LogIndex applied, Now now, Rng& rng);
 
+/// As ProtocolRow::refound. The whole log is kept, and the node commits it once it starts.
+[[nodiscard]] Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex applied, Rng& rng);
+
 }  // namespace ordeal::raft

@@ -39,7 +39,7 @@ Duration Core::lease_left(Now now) const {
     const auto peer = lead_->peers.find(node);
     return peer == lead_->peers.end() ? now.monotonic : peer->second.promised_at();
   };
-  const auto since = joint_reached<MonotonicTime>(members().voters, members().outgoing, promised_at, quorum_);
+  const auto since = quorum_reached(kLongAgo, promised_at);
   return since.value_or(now.monotonic) + config_.election_timeout - config_.clock_drift_max - now.monotonic;
 }
 
@@ -49,7 +49,7 @@ Duration Core::lease_left_on_wall_clock(WallTime now) const {
     const auto promise = lead_->wall_promises.find(node);
     return promise == lead_->wall_promises.end() ? WallTime(INT64_MIN / 2) : promise->second;
   };
-  const auto since = joint_reached<WallTime>(members().voters, members().outgoing, promised_at, quorum_);
+  const auto since = quorum_reached(WallTime(INT64_MIN / 2), promised_at);
   return since.value_or(now) + config_.election_timeout - config_.clock_drift_max - now;
 }
 
@@ -59,9 +59,7 @@ void Core::confirm_rounds() {
     const auto peer = lead_->peers.find(node);
     return peer == lead_->peers.end() ? lead_->round : peer->second.acked_round();
   };
-  const std::uint64_t round =
-      joint_reached<std::uint64_t>(members().voters, members().outgoing, answered, quorum_)
-          .value_or(lead_->round);
+  const std::uint64_t round = quorum_reached(std::uint64_t{0}, answered).value_or(lead_->round);
   while (!lead_->rounds.empty() && lead_->rounds.front().round <= round) {
     ReadRound confirmed = std::move(lead_->rounds.front());
     lead_->rounds.pop_front();

@@ -10,7 +10,9 @@ void Core::take(const ClientRequest& input) {
   ORDEAL_CHECK(!input.command.empty());
   const Origin origin{config_.self, input.id};
   if (failed_) return refuse(origin, RefusalCode::kNoLeader);
-  if (input.read_only && config_.read_mode == ReadMode::kLocal)
+  // A node that has lost its state asks the leader, even where reads may lag.
+  const bool has_state = identity_.has_cluster() && !identity_.is_recovering();
+  if (input.read_only && config_.read_mode == ReadMode::kLocal && has_state)
     return ready_reads_.push_back({LogIndex(), {origin, input.command}, clock() + config_.forward_timeout});
   const bool as_read = input.read_only && config_.read_mode != ReadMode::kLog;
   (as_read ? arrived_reads_ : arrived_writes_).push_back({origin, input.command});

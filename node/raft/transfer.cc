@@ -15,6 +15,7 @@ Result<Output> Core::transfer(Now now, Rng& rng, NodeId target) {
   if (target != kNoNode && (target == config_.self || !members().is_voter(target))) {
     return Error{ErrorCode::kInvalidArgument, node_name(target) + " is not another voter of this cluster"};
   }
+  if (is_lost(target)) return Error{ErrorCode::kUnavailable, node_name(target) + " is being repaired"};
   begin(now, rng);
   if (target == kNoNode) target = best_successor();
   if (target == kNoNode) {
@@ -30,7 +31,7 @@ NodeId Core::best_successor() const {
   NodeId best = kNoNode;
   LogIndex best_match;
   for (const auto& [node, peer] : lead_->peers) {
-    if (!members().is_voter(node) || !recently_active(peer)) continue;
+    if (!members().is_voter(node) || is_lost(node) || !recently_active(peer)) continue;
     if (best != kNoNode && peer.match() <= best_match) continue;
     best = node;
     best_match = peer.match();

@@ -9,7 +9,8 @@
 namespace ordeal::raft {
 
 std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
-  kv::StateView shown{.role = status().role, .values = kv::view_values(request)};
+  kv::StateView shown{.role = identity_.is_recovering() ? "recovering" : status().role,
+                      .values = kv::view_values(request)};
   shown.legend =
       "A follower that hears from no leader until its election timer runs out asks for votes. A "
       "pre-candidate only asks whether it could win. A majority makes it the leader of a new, higher term.\n"

@@ -25,6 +25,8 @@ constexpr Duration kCollectDelay = milliseconds(60);
 
 std::string health_problem(const HttpAnswer& answer, NodeId node) {
   if (answer.answered && answer.status == 200) return {};
+  // Such a node is up. Its repair may have to wait for the end of another fault.
+  if (answer.answered && answer.body.find(R"("reason":"recovering")") != std::string::npos) return {};
   return answer.answered ? fmt::format("{} is not healthy: {} {}", node_name(node), answer.status,
                                        answer.body.substr(0, 120))
                          : fmt::format("{} does not answer /healthz: {}", node_name(node), answer.reason);

@@ -3,6 +3,7 @@
 #include "controller/sim/search/dense.h"
 #include "controller/sim/search/setup.h"
 #include "controller/sim/search/swarm.h"
+#include "controller/sim/search/wipes.h"
 #include "controller/sim/search/write_out.h"
 
 #include <algorithm>
@@ -18,6 +19,9 @@ constexpr std::uint64_t kSeedsPerFeedback = 40;
 constexpr std::int64_t kFeedbackRuns = 30;
 constexpr int kStatesCompared = 8;
 constexpr std::uint64_t kSeedsPerLongPlan = 100;
+constexpr std::uint64_t kSeedsPerWipes = 5;
+/// The lowest seeds are a reader's first examples, and are easier to follow without repairs.
+constexpr std::uint64_t kSeedsWithoutWipes = 100;
 
 /// Sees the cluster without the names of its nodes and without absolute numbers: who leads, whose term is
 /// behind, and whose log has what.
@@ -141,6 +145,7 @@ Plan random_plan(const RandomPlanOptions& options, std::uint64_t seed) {
   const bool is_long =
       options.keeps_time_limit || protocol.powers.locks || needs_calm || rng.chance(1, kSeedsPerLongPlan);
   Plan plan = is_long ? draw_plan(swarm, seed) : draw_dense_plan(swarm, seed);
+  if (seed > kSeedsWithoutWipes && seed % kSeedsPerWipes == 0) add_wipes(rng.split("wipes"), plan);
   plan.stop_at_violation = given.stop_at_violation;
   plan.lock.fencing = given.lock.fencing;
   if (is_long || !rng.chance(1, kSeedsPerFeedback)) return plan;

@@ -58,7 +58,7 @@ void MessageLog::message_line(MonotonicTime at, std::string_view what, Cut link,
 
 void MessageLog::sent(MonotonicTime at, Cut link, std::uint64_t message, const Bytes& payload) {
   if (is_over(at)) return;
-  const auto words = protocol_.read_message(payload);
+  const auto words = read_payload(protocol_, payload);
   if (kinds_.size() <= message) kinds_.resize(message + 1);
   std::string said;
   if (words) {

@@ -94,7 +94,7 @@ void Storyboard::add(StoryRow row) {
 
 void Storyboard::sent(MonotonicTime at, Cut link, std::uint64_t message, const Bytes& payload) {
   if (at > excerpt_.to) return;
-  auto words = protocol_.read_message(payload);
+  auto words = read_payload(protocol_, payload);
   if (!words) return;
   StoryRow row;
   row.kind = RowKind::kSend;

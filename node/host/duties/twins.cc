@@ -181,8 +181,13 @@ Result<std::unique_ptr<Protocol>> make_core_or_twins(const ProtocolRow& row, con
   TwinSettings settings;
   if (const auto refused = read_twin_settings(config, settings))
     return invalid_argument(fmt::format("{}: {}", refused->name, refused->why));
-  if (std::ranges::count(settings.nodes, config.self) == 0) return row.make(config, store, applied, now, rng);
-  auto twins = std::make_unique<Twins>(row, config, std::move(settings));
+  if (settings.nodes.empty()) return row.make(config, store, applied, now, rng);
+  // Twins are one voter that lies, so both copies need the same folder id. Only the id 0 can be shared.
+  CoreConfig vouched = config;
+  vouched.peers.clear();
+  if (std::ranges::count(settings.nodes, config.self) == 0)
+    return row.make(vouched, store, applied, now, rng);
+  auto twins = std::make_unique<Twins>(row, std::move(vouched), std::move(settings));
   for (const std::size_t copy : {0, 1}) {
     if (const Status status = twins->start(copy, now, rng); !status.ok()) return status.error();
   }

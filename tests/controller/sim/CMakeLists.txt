@@ -3,7 +3,7 @@ ordeal_test(sim_parts_test
           node_test.cc settings_test.cc search/smaller_plan_test.cc storage_test.cc trace/storyboard_test.cc
   DEPS ordeal::sim ordeal::formats fmt::fmt)
 ordeal_test(sim_test
-  SOURCES plans_test.cc protocols_test.cc search/explore_test.cc search/shrink_test.cc simulation_test.cc search/swarm_test.cc
+  SOURCES data_loss_test.cc plans_test.cc protocols_test.cc search/explore_test.cc search/shrink_test.cc simulation_test.cc search/swarm_test.cc
           trigger_test.cc search/write_out_test.cc
   DEPS ordeal::sim fmt::fmt
   LABEL slow TIMEOUT 600)

@@ -79,7 +79,7 @@ TEST(RaftQuorum, AgreesWithNaiveTwin) {
       if (rng.chance(2, 3)) votes[node] = rng.chance(1, 2);
     }
     const auto value_of = [&](NodeId node) { return reached.at(node); };
-    const auto joint = joint_reached<std::uint64_t>(in, out, value_of);
+    const auto joint = joint_reached<std::uint64_t>(in, value_of, out, value_of);
     if (in.empty() && out.empty()) {
       EXPECT_EQ(joint, std::nullopt);
     } else {
@@ -87,7 +87,7 @@ TEST(RaftQuorum, AgreesWithNaiveTwin) {
       const std::uint64_t by_out = out.empty() ? UINT64_MAX : naive_reached(out, reached);
       EXPECT_EQ(joint, std::min(by_in, by_out));
     }
-    EXPECT_EQ(joint_vote(in, out, votes), naive_vote(in, out, votes, everybody));
+    EXPECT_EQ(joint_vote(in, votes, out, votes), naive_vote(in, out, votes, everybody));
   }
 }
 
@@ -347,7 +347,7 @@ TEST(RaftPlants, UnknownIdListsTheKnown) {
   EXPECT_EQ(set.error().code, ErrorCode::kInvalidArgument);
   EXPECT_EQ(set.error().message,
             "raft has no planted bug R99; allowed: R1 R2 R3 R4 R5 R6 R7 R8 R9 R10 R11 R12 R13 R14 R15 R16 "
-            "R17 R18 R19 R20 R21 R22 R23 R24 R25");
+            "R17 R18 R19 R20 R21 R22 R23 R24 R25 R26 R27");
 }
 
 TEST(RaftPlants, EachIdMeansItself) {

@@ -78,6 +78,8 @@ class CoreCluster {
   void kill(std::uint32_t number);
   void lose_power(std::uint32_t number, std::size_t kept = 0);
   void restart(std::uint32_t number);
+  /// The node starts again with an empty store.
+  void wipe(std::uint32_t number);
   /// Moves what the node's outbox holds to the wire and checks the invariants. To be called after touching a
   /// host.
   void collect(Host& host);
@@ -208,6 +210,13 @@ void CoreCluster<Host, Invariants>::restart(std::uint32_t number) {
   Host& node = host(number);
   node.start(clock(node));
   collect(node);
+}
+
+template <class Host, class Invariants>
+void CoreCluster<Host, Invariants>::wipe(std::uint32_t number) {
+  lose_power(number);
+  host(number).store.wipe();
+  restart(number);
 }
 
 template <class Host, class Invariants>

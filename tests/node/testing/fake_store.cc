@@ -60,4 +60,10 @@ void FakeStore::lose_power(std::size_t kept) {
   visible_[1] = durable_[1];
 }
 
+void FakeStore::wipe() {
+  for (Map& map : visible_) map.clear();
+  for (Map& map : durable_) map.clear();
+  pending_.clear();
+}
+
 }  // namespace ordeal::node_testing

@@ -26,6 +26,9 @@ class FakeStore final : public StoreView {
   /// All but the oldest `kept` pending batches are gone.
   void lose_power(std::size_t kept);
 
+  /// Everything is gone.
+  void wipe();
+
   [[nodiscard]] const Map& space(Space space) const { return visible_[index(space)]; }
   /// From now on every read of the log fails.
   void fail_reads() { failing_ = true; }

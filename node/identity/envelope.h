@@ -1,0 +1,53 @@
+#pragma once
+// What nodes tell each other of their identity, and its binary form. A core's message travels in an envelope
+// that names the cluster and both folders. If all three ids are 0, the message travels bare.
+
+#include "node/identity/folders.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+
+namespace ordeal {
+
+struct Envelope {
+  ClusterId cluster;
+  FolderId from;
+  FolderId to;            ///< the folder from which the sender heard last under the receiver's name
+  std::string_view body;  ///< the core's message
+};
+
+/// "Is there a cluster?" A node asks this until it belongs to one.
+struct Inquiry {
+  FolderId from;
+};
+
+/// The answer to an inquiry.
+struct Introduction {
+  enum class Past : std::uint8_t {
+    kNone,    ///< the sender is empty, and knows of no cluster
+    kLost,    ///< it is empty, but knows that there was a cluster
+    kMember,  ///< it belongs to `cluster`
+  };
+  FolderId from;
+  FolderId to;  ///< of the inquiry
+  Past past = Past::kNone;
+  ClusterId cluster;
+  bool has_leader = false;
+  Folders founders;  ///< the cluster's first voters
+};
+
+using Parcel = std::variant<Envelope, Inquiry, Introduction>;
+
+[[nodiscard]] Bytes seal(ClusterId cluster, FolderId from, FolderId to, Bytes body);
+[[nodiscard]] Bytes encode(const Inquiry& inquiry);
+[[nodiscard]] Bytes encode(const Introduction& introduction);
+/// None: the payload is malformed. An envelope's body points into `payload`, and is not checked.
+[[nodiscard]] std::optional<Parcel> decode_parcel(std::string_view payload);
+
+/// One line for traces.
+[[nodiscard]] std::string to_text(const Introduction& introduction);
+
+}  // namespace ordeal
