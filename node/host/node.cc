@@ -85,7 +85,7 @@ class Node : private HttpHandler, private CoreOutlet {
     if (!storage.ok()) return storage.error();
     storage_ = std::move(*storage);
     storage_->start(core_thread_);
-    auto protocol = make_protocol(options_, storage_->view(), storage_->applied_at_open(), os::now(), rng_);
+    auto protocol = make_protocol(options_, *storage_, os::now(), rng_);
     if (!protocol.ok()) return protocol.error();
     protocol_ = std::move(*protocol);
     recovering_ = protocol_->status().recovering;
@@ -121,6 +121,8 @@ class Node : private HttpHandler, private CoreOutlet {
   }
 
   [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+  /// After close(): whether the next start will move the data aside.
+  [[nodiscard]] bool condemn_if_damaged() { return storage_ && storage_->condemn_if_damaged(); }
 
  private:
   static std::uint64_t seed() {
@@ -335,6 +337,7 @@ class Node : private HttpHandler, private CoreOutlet {
   void happened(const Event& event) override {
     if (event.name == "storage-error") return core_thread_.failed({ErrorCode::kInternal, event.text});
     if (event.name == "recovering" || event.name == "recovered") recovering_ = event.name == "recovering";
+    if (event.name == "recovered") storage_->retire_damaged();
     ++events_[event.name];
     if (!event.text.empty()) spdlog::info("{}: {}", event.name, event.text);
   }
@@ -394,6 +397,23 @@ class Node : private HttpHandler, private CoreOutlet {
   bool deliver_posted_ = false;       // guarded by mutex_
 };
 
+/// The exit code, or none if the node has found damage and must start again.
+std::optional<int> run_until_damaged(const NodeOptions& options, const OpenStorage& open_storage) {
+  Node node(options);
+  const Status opened = node.open(open_storage);
+  const int exit_code = opened.ok() ? node.run() : exit_code_of(opened.error());
+  node.close();
+  if (opened.ok() && !node.failure()) return exit_code;
+  const std::string why = opened.ok() ? node.failure()->message : opened.error().message;
+  if (node.condemn_if_damaged()) {
+    spdlog::warn("data directory {} is damaged: {}. The node starts empty, and its peers repair it",
+                 options.data, why);
+    return std::nullopt;
+  }
+  spdlog::critical("{}{}", opened.ok() ? "stopping because of a storage error: " : "", why);
+  return exit_code;
+}
+
 }  // namespace
 
 int run_node(const NodeOptions& options, const OpenStorage& open_storage) {
@@ -401,16 +421,9 @@ int run_node(const NodeOptions& options, const OpenStorage& open_storage) {
     spdlog::critical(status.error().message);
     return kExitBadArguments;
   }
-  Node node(options);
-  if (const Status status = node.open(open_storage); !status.ok()) {
-    node.close();
-    spdlog::critical(status.error().message);
-    return exit_code_of(status.error());
-  }
-  const int exit_code = node.run();
-  node.close();
-  if (node.failure()) spdlog::critical("stopping because of a storage error: {}", node.failure()->message);
-  return exit_code;
+  std::optional<int> exit_code;
+  while (!exit_code) exit_code = run_until_damaged(options, open_storage);
+  return *exit_code;
 }
 
 }  // namespace ordeal::host

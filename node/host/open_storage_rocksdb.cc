@@ -1,6 +1,7 @@
 #include "node/host/duties/memory_storage.h"
 #include "node/host/open_storage.h"
 #include "node/host/rocks_storage.h"
+#include "node/protocols/catalog.h"
 
 #include <algorithm>
 
@@ -17,6 +18,12 @@ Result<std::unique_ptr<Storage>> open_storage(const NodeOptions& options, std::o
   rocks.directory = options.data;
   rocks.identity = options.cluster + "/" + node_name(options.id);
   rocks.left_out = left_out;
+  const bool has_repair = find_protocol(options.protocol)->powers.repairs;
+  rocks.repairs = has_repair && options.peers.size() > 1;
+  rocks.damage_advice =
+      has_repair ? "Keep the folder, because no peer has a copy"
+                 : "Keep the folder, and leave the node down. Its protocol cannot repair it, and can lose "
+                   "acknowledged writes if it starts empty";
   std::vector<std::string> plants = options.plants;
   rocks.plants = StoragePlants::take_from(plants);
   rocks.reserve_bytes = options.disk_reserve_mib * kMib;

@@ -98,9 +98,11 @@ Status check_protocol(const NodeOptions& options) {
   return try_core(options, *row);
 }
 
-Result<std::unique_ptr<Protocol>> make_protocol(const NodeOptions& options, const StoreView& store,
-                                                LogIndex applied, Now now, Rng& rng) {
-  return make_core_or_twins(row_of(options), core_config(options), store, applied, now, rng);
+Result<std::unique_ptr<Protocol>> make_protocol(const NodeOptions& options, const Storage& storage, Now now,
+                                                Rng& rng) {
+  CoreConfig config = core_config(options);
+  config.damaged = storage.replaces_damaged();
+  return make_core_or_twins(row_of(options), config, storage.view(), storage.applied_at_open(), now, rng);
 }
 
 std::unique_ptr<StateMachine> make_state_machine(const NodeOptions& options) {

@@ -4,6 +4,7 @@
 #include "common/prng.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "node/host/duties/storage.h"
 #include "node/host/options.h"
 #include "node/protocol.h"
 #include "node/store.h"
@@ -16,10 +17,9 @@ namespace ordeal::host {
 /// Whether the protocol, its settings and each plant exist, and the core runs with them.
 [[nodiscard]] Status check_protocol(const NodeOptions& options);
 
-/// Requires: check_protocol was ok. `store` outlives the protocol.
+/// Requires: check_protocol was ok. `storage` outlives the protocol.
 [[nodiscard]] Result<std::unique_ptr<Protocol>> make_protocol(const NodeOptions& options,
-                                                              const StoreView& store, LogIndex applied,
-                                                              Now now, Rng& rng);
+                                                              const Storage& storage, Now now, Rng& rng);
 
 /// What executes the log, with its planted bugs. Requires: as above.
 [[nodiscard]] std::unique_ptr<StateMachine> make_state_machine(const NodeOptions& options);

@@ -8,6 +8,7 @@
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/options.h>
 #include <rocksdb/table.h>
+#include <spdlog/spdlog.h>
 
 #include <cerrno>
 #include <filesystem>
@@ -96,7 +97,7 @@ bool ends_with_error(const std::string& text, int error_number) {
   return text.ends_with(": " + std::generic_category().message(error_number));
 }
 
-Error open_error(const std::string& directory, const rocksdb::Status& status) {
+Error open_error(const std::string& directory, const rocksdb::Status& status, bool is_damaged) {
   const std::string text = status.ToString();
   // Held by another process, and by this one.
   if (text.starts_with("IO error: While lock file: ") ||
@@ -109,19 +110,11 @@ Error open_error(const std::string& directory, const rocksdb::Status& status) {
   if (status.IsNoSpace())
     return {ErrorCode::kResourceExhausted,
             fmt::format("no space for data directory {}. Free some space and start again", directory)};
+  if (is_damaged)
+    return {ErrorCode::kCorruption, fmt::format("data directory {} is damaged: {}", directory, text)};
   return {ErrorCode::kCorruption,
-          fmt::format("data directory {} is damaged: {}. Remove it only if the other nodes have the data",
+          fmt::format("data directory {} cannot be opened: {}. Check the disk, and start the node again",
                       directory, text)};
-}
-
-/// Without it a power loss may take the name of what was made in `directory`, and everything below the name.
-Status sync_directory(rocksdb::Env& env, const std::string& directory) {
-  std::unique_ptr<rocksdb::Directory> handle;
-  rocksdb::Status status = env.NewDirectory(directory, &handle);
-  // Ignored: who made a directory that this user may not read has to see to it.
-  if (ends_with_error(status.ToString(), EACCES)) return {};
-  if (status.ok()) status = handle->Fsync();
-  return status.ok() ? Status() : rocks_error(status, "syncing directory " + directory);
 }
 
 /// Makes the directory and those above it, durably: RocksDB syncs the directory, but not the name of the
@@ -147,8 +140,8 @@ Status make_directory(rocksdb::Env& env, const std::string& directory) {
 class RocksCursor : public StateCursor {
  public:
   /// `pins`: for a snapshot, which is read once and slowly.
-  RocksCursor(rocksdb::DB& db, const ReadGuard& guard, rocksdb::ColumnFamilyHandle* family, Bytes prefix,
-              Bytes end, bool pins)
+  RocksCursor(rocksdb::DB& db, ReadGuard& guard, rocksdb::ColumnFamilyHandle* family, Bytes prefix, Bytes end,
+              bool pins)
       : db_(db),
         guard_(guard),
         prefix_(std::move(prefix)),
@@ -174,12 +167,13 @@ class RocksCursor : public StateCursor {
   [[nodiscard]] Status status() const override {
     const rocksdb::Status status = it_->status().ok() ? rocksdb::Status(guard_.status()) : it_->status();
     if (status.ok()) return {};
+    guard_.note(status);
     return rocks_error(status, pin_ != nullptr ? "reading a snapshot" : "reading a range");
   }
 
  private:
   rocksdb::DB& db_;
-  const ReadGuard& guard_;
+  ReadGuard& guard_;
   Bytes prefix_;
   Bytes end_;
   rocksdb::Slice bound_;
@@ -196,45 +190,79 @@ Error rocks_error(const rocksdb::Status& status, std::string_view doing) {
   return {code, fmt::format("RocksDB failed {}: {}", doing, status.ToString())};
 }
 
+Status sync_directory(rocksdb::Env& env, const std::string& directory) {
+  std::unique_ptr<rocksdb::Directory> handle;
+  rocksdb::Status status = env.NewDirectory(directory, &handle);
+  // Ignored: who made a directory that this user may not read has to see to it.
+  if (ends_with_error(status.ToString(), EACCES)) return {};
+  if (status.ok()) status = handle->Fsync();
+  return status.ok() ? Status() : rocks_error(status, "syncing directory " + directory);
+}
+
+RocksDatabase::RocksDatabase(const RocksOptions& how)
+    : directory_(how.directory),
+      watcher_(std::make_shared<Watcher>()),
+      guard_(std::make_shared<ReadGuard>(how.file_system ? how.file_system : rocksdb::FileSystem::Default())),
+      env_(rocksdb::NewCompositeEnv(with_allocated_wal(
+          with_plants(guard_, how.plants), [this] { return wait_for_room_ && wait_for_room_(); }))) {
+  watcher_->guard = guard_;
+}
+
 Result<std::unique_ptr<RocksDatabase>> RocksDatabase::open(const RocksOptions& how) {
-  std::unique_ptr<RocksDatabase> database(new RocksDatabase());
-  database->guard_ =
-      std::make_shared<ReadGuard>(how.file_system ? how.file_system : rocksdb::FileSystem::Default());
-  const auto file_system = with_plants(database->guard_, how.plants);
-  database->env_ = rocksdb::NewCompositeEnv(
-      with_allocated_wal(file_system, [&wait = database->wait_for_room_] { return wait && wait(); }));
-  if (Status made = make_directory(*database->env_, how.directory); !made.ok()) return made.error();
+  std::unique_ptr<RocksDatabase> database(new RocksDatabase(how));
+  Status status = database->open_files(how);
+  if (!status.ok() && database->has_proved_damage()) {
+    if (!how.repairs) return Error{ErrorCode::kCorruption, status.error().message + ". " + how.damage_advice};
+    spdlog::warn("{}. The node starts empty, and its peers repair it", status.error().message);
+    database->close();
+    if (Status condemned = database->damaged_files().condemn(); !condemned.ok()) return condemned.error();
+    database.reset(new RocksDatabase(how));
+    status = database->open_files(how);
+  }
+  if (!status.ok()) return status.error();
+  return database;
+}
+
+Status RocksDatabase::open_files(const RocksOptions& how) {
+  if (Status made = make_directory(*env_, directory_); !made.ok()) return made;
+  if (Status moved = damaged_files().move_aside(); !moved.ok()) return moved;
+  const Result<bool> replaces_damaged = damaged_files().exist();
+  if (!replaces_damaged.ok()) return replaces_damaged.error();
+  notes_.replaces_damaged = *replaces_damaged;
+
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
   for (const char* name : {"default", "log", "state"}) families.emplace_back(name, family_options(how));
   rocksdb::DB* db = nullptr;
   rocksdb::DBOptions options = database_options(how);
-  options.env = database->env_.get();
-  options.listeners.push_back(database->watcher_);
+  options.env = env_.get();
+  options.listeners.push_back(watcher_);
   const bool checked = !how.plants.has(StorageBug::kS2);
-  if (checked) database->no_gaps_ = std::make_unique<NoGaps>();
-  options.wal_filter = database->no_gaps_.get();
-  const rocksdb::Status status =
-      rocksdb::DB::Open(options, how.directory, families, &database->families_, &db);
-  database->db_.reset(db);
-  if (const rocksdb::Status read = database->guard_->status(); !read.ok())
-    return rocks_error(read, "opening " + how.directory);
-  if (!status.ok()) return open_error(how.directory, status);
-  auto mark = DurableMark::open(*database->env_, how.directory);
+  if (checked) no_gaps_ = std::make_unique<NoGaps>();
+  options.wal_filter = no_gaps_.get();
+  const rocksdb::Status status = rocksdb::DB::Open(options, directory_, families, &families_, &db);
+  db_.reset(db);
+  if (const rocksdb::Status read = guard_->status(); !read.ok())
+    return rocks_error(read, "opening " + directory_);
+  guard_->note(status);
+  if (!status.ok()) return open_error(directory_, status, has_proved_damage());
+  // The folder of another node is left alone, even if it is damaged.
+  if (Status own = check_owner(how.identity); !own.ok()) return own;
+  auto mark = DurableMark::open(*env_, directory_);
   if (!mark.ok()) return mark.error();
-  database->mark_ = std::move(*mark);
-  if (Status whole = database->check_mark(how.directory); checked && !whole.ok()) return whole.error();
-  database->watcher_->db = db;
-  if (Status read = database->read_notes(how.identity); !read.ok()) return read.error();
-  return database;
+  mark_ = std::move(*mark);
+  if (Status whole = checked ? check_mark() : Status(); !whole.ok()) return whole;
+  watcher_->db = db;
+  if (Status read = read_notes(); !read.ok()) return read;
+  return write_notes(how.identity);
 }
 
-Status RocksDatabase::check_mark(const std::string& directory) const {
+Status RocksDatabase::check_mark() const {
   const std::uint64_t last = db_->GetLatestSequenceNumber();
   if (last >= mark_->found()) return {};
+  guard_->note(rocksdb::Status::Corruption());
   return Error{ErrorCode::kCorruption,
-               fmt::format("data directory {} is damaged: it was durable up to change {} and ends at {}. "
-                           "Remove it only if the other nodes have the data",
-                           directory, mark_->found(), last)};
+               fmt::format("data directory {} is damaged: it was durable up to change {} and ends at {}",
+                           directory_, mark_->found(), last)};
 }
 
 Status RocksDatabase::note_durable() {
@@ -242,6 +270,10 @@ Status RocksDatabase::note_durable() {
 }
 
 RocksDatabase::~RocksDatabase() {
+  close();
+}
+
+void RocksDatabase::close() {
   if (!db_) return;
   watcher_->db = nullptr;
   // Ignored: an older mark watches over less.
@@ -252,16 +284,22 @@ RocksDatabase::~RocksDatabase() {
   for (rocksdb::ColumnFamilyHandle* handle : families_) db_->DestroyColumnFamilyHandle(handle);
   // Ignored: everything that was promised is in the log file already.
   static_cast<void>(db_->Close());
+  db_.reset();
 }
 
-Status RocksDatabase::read_notes(const std::string& identity) {
+Status RocksDatabase::check_owner(const std::string& identity) const {
   std::string owner;
   const rocksdb::Status found = db_->Get({}, slice(kIdentityKey), &owner);
+  guard_->note(found);
   if (!found.ok() && !found.IsNotFound()) return rocks_error(found, "reading the identity");
   if (found.ok() && owner != identity)
     return invalid_argument(
         fmt::format("data directory {} belongs to {}, but this node is {}. Use another --data",
                     db_->GetName(), owner, identity));
+  return {};
+}
+
+Status RocksDatabase::read_notes() {
   const auto format = read_number(kFormatKey);
   if (!format.ok()) return format.error();
   if (format->value_or(kFormat) != kFormat)
@@ -276,7 +314,10 @@ Status RocksDatabase::read_notes(const std::string& identity) {
   notes_.generation = Generation(static_cast<std::uint32_t>(generation->value_or(1)));
   notes_.applied = LogIndex(applied->value_or(0));
   notes_.incarnation = incarnation->value_or(0) + 1;
+  return {};
+}
 
+Status RocksDatabase::write_notes(const std::string& identity) {
   rocksdb::WriteBatch batch;
   batch.Put(slice(kFormatKey), number(kFormat));
   batch.Put(slice(kIdentityKey), identity);
@@ -295,6 +336,7 @@ Result<std::optional<std::uint64_t>> RocksDatabase::read_number(std::string_view
   std::string value;
   const rocksdb::Status status = db_->Get({}, slice(key), &value);
   if (status.IsNotFound()) return std::optional<std::uint64_t>();
+  guard_->note(status);
   if (!status.ok()) return rocks_error(status, "reading its metadata");
   Decoder decoder(value);
   const std::uint64_t n = decoder.u64();
@@ -363,6 +405,7 @@ Result<std::optional<Bytes>> RocksDatabase::get(Space space, Generation generati
   if (const rocksdb::Status read = guard_->status(); !read.ok()) return rocks_error(read, "reading a key");
   if (status.ok()) return std::optional<Bytes>(std::move(value));
   if (status.IsNotFound()) return std::optional<Bytes>();
+  guard_->note(status);
   return rocks_error(status, "reading a key");
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/ids.h"
 #include "common/result.h"
+#include "node/host/damaged_files.h"
 #include "node/host/durable_mark.h"
 #include "node/host/duties/snapshot_stream.h"
 #include "node/host/overlay.h"
@@ -34,6 +35,9 @@ using Generation = StrongInt<struct GenerationTag, std::uint32_t>;
 /// An Error with RocksDB's words: kCorruption, kResourceExhausted (no space) or kInternal.
 [[nodiscard]] Error rocks_error(const rocksdb::Status& status, std::string_view doing);
 
+/// Without it a power loss may take the name of what was made in `directory`, and everything below the name.
+[[nodiscard]] Status sync_directory(rocksdb::Env& env, const std::string& directory);
+
 class RocksDatabase {
  public:
   /// What the host had noted when the database was opened.
@@ -41,6 +45,7 @@ class RocksDatabase {
     Generation generation;
     LogIndex applied;
     std::uint64_t incarnation = 0;
+    bool replaces_damaged = false;  ///< as in Storage
   };
 
   /// Opens or creates, checks the identity, counts the incarnation and sweeps up generations that are not in
@@ -54,6 +59,8 @@ class RocksDatabase {
   [[nodiscard]] rocksdb::DB& db() { return *db_; }
   /// A write or a sync of the log file failed: what follows cannot be appended any more. Only becomes true.
   [[nodiscard]] bool log_write_failed() const { return watcher_->log_write_failed; }
+  [[nodiscard]] bool has_proved_damage() const { return guard_->has_proved_damage(); }
+  [[nodiscard]] DamagedFiles damaged_files() const { return {*env_, directory_}; }
   /// Until this is set, a write that finds no room in the log file fails. Requires: no write is under way.
   void on_full_disk(WaitForRoom wait) { wait_for_room_ = std::move(wait); }
 
@@ -82,7 +89,8 @@ class RocksDatabase {
     /// The names of the reasons mislead. With several column families a flush begins by syncing the log files
     /// that are closed, and kFlush says that this failed. A table or a manifest that could not be written is
     /// kFlushNoWAL, kManifestWriteNoWAL, kCompaction or kManifestWrite: everything is in the log still.
-    void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* /*status*/) override {
+    void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
+      guard->note(*status);
       if (reason == rocksdb::BackgroundErrorReason::kFlush ||
           reason == rocksdb::BackgroundErrorReason::kWriteCallback ||
           reason == rocksdb::BackgroundErrorReason::kMemTable)
@@ -96,19 +104,25 @@ class RocksDatabase {
     void OnMemTableSealed(const rocksdb::MemTableInfo& /*info*/) override {
       if (db != nullptr && !db.load()->SyncWAL().ok()) log_write_failed = true;
     }
+    std::shared_ptr<ReadGuard> guard;
     std::atomic<rocksdb::DB*> db = nullptr;
     std::atomic<bool> log_write_failed = false;
   };
 
-  RocksDatabase() : watcher_(std::make_shared<Watcher>()) {}
+  explicit RocksDatabase(const RocksOptions& how);
 
-  [[nodiscard]] Status check_mark(const std::string& directory) const;
-  [[nodiscard]] Status read_notes(const std::string& identity);
+  [[nodiscard]] Status open_files(const RocksOptions& how);
+  [[nodiscard]] Status check_owner(const std::string& identity) const;
+  [[nodiscard]] Status check_mark() const;
+  [[nodiscard]] Status read_notes();
+  [[nodiscard]] Status write_notes(const std::string& identity);
+  void close();
   [[nodiscard]] Result<std::optional<std::uint64_t>> read_number(std::string_view key) const;
   [[nodiscard]] rocksdb::ColumnFamilyHandle* family(Space space) const;
   [[nodiscard]] static Bytes full_key(Space space, Generation generation, std::string_view key);
   [[nodiscard]] static Bytes end_of(Space space, Generation generation);
 
+  std::string directory_;
   std::shared_ptr<Watcher> watcher_;
   WaitForRoom wait_for_room_;
   std::shared_ptr<ReadGuard> guard_;

@@ -30,6 +30,10 @@ struct RocksOptions {
   /// much. RocksDB takes no less than 64 KiB.
   std::uint64_t write_buffer_bytes = 64UL * 1024 * 1024;
   StoragePlants plants;
+  /// Damage that a checksum or the marker file has proved is moved aside, and the storage opens empty.
+  bool repairs = false;
+  /// Else the error ends with this sentence.
+  std::string damage_advice = "Keep the folder";
 };
 
 }  // namespace ordeal::host

@@ -1,5 +1,7 @@
 #include "node/host/rocks_read_guard.h"
 
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
 namespace ordeal::host {
@@ -68,6 +70,16 @@ IOStatus ReadGuard::status() const {
                  : IOStatus::OK();
 }
 // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
+
+void ReadGuard::note(const rocksdb::Status& status) {
+  if (status.ok() || status.IsNotFound()) return;
+  // RocksDB also says "corruption" of a table that it could not open, for whatever reason. Of those reasons,
+  // only a missing file is damage.
+  const std::string text = status.ToString();
+  const bool is_missing = text.find(std::generic_category().message(ENOENT)) != std::string::npos;
+  const bool is_wrong = status.IsCorruption() && text.find("IO error") == std::string::npos;
+  if (is_wrong || is_missing) damaged_ = true;
+}
 
 IOStatus ReadGuard::NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
                                       std::unique_ptr<rocksdb::FSSequentialFile>* file,

@@ -19,6 +19,11 @@ class ReadGuard : public rocksdb::FileSystemWrapper {
   /// An error once any read has failed. Whatever RocksDB answered since then may be wrong.
   [[nodiscard]] rocksdb::IOStatus status() const;
 
+  /// Notes what RocksDB has answered to a read, or met in the background.
+  void note(const rocksdb::Status& status);
+  /// Whether the files are wrong, although every read has worked.
+  [[nodiscard]] bool has_proved_damage() const { return damaged_ && !failed_; }
+
   rocksdb::IOStatus NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
                                       std::unique_ptr<rocksdb::FSSequentialFile>* file,
                                       rocksdb::IODebugContext* debug) override;
@@ -35,6 +40,7 @@ class ReadGuard : public rocksdb::FileSystemWrapper {
 
  private:
   std::atomic<bool> failed_ = false;
+  std::atomic<bool> damaged_ = false;
 };
 
 }  // namespace ordeal::host

@@ -4,6 +4,7 @@
 #include "node/host/overlay.h"
 #include "node/host/rocks_database.h"
 
+#include <spdlog/spdlog.h>
 #include <sys/statvfs.h>
 
 #include <algorithm>
@@ -165,6 +166,16 @@ class RocksStorage : public Storage {
   }
 
   [[nodiscard]] bool disk_full() const override { return full_.load(std::memory_order_relaxed); }
+
+  [[nodiscard]] bool replaces_damaged() const override { return database_->notes().replaces_damaged; }
+  void retire_damaged() override {
+    // The next start tries again.
+    if (const Status status = database_->damaged_files().retire(); !status.ok())
+      spdlog::warn(status.error().message);
+  }
+  [[nodiscard]] bool condemn_if_damaged() override {
+    return options_.repairs && database_->has_proved_damage() && database_->damaged_files().condemn().ok();
+  }
 
  private:
   void work() {

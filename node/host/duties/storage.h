@@ -72,6 +72,16 @@ class Storage {
 
   /// True while the disk has no room for more: requests that write are to be refused. From any thread.
   [[nodiscard]] virtual bool disk_full() const = 0;
+
+  // Of a storage whose files can be damaged.
+
+  /// Damaged data was moved aside, at this start or an earlier one, and the node is not repaired yet.
+  [[nodiscard]] virtual bool replaces_damaged() const { return false; }
+  /// The node is repaired. From any one thread.
+  virtual void retire_damaged() {}
+  /// After stop(): if the failure has proved damage that the peers can repair, makes the next opening move
+  /// the data aside, and returns true.
+  [[nodiscard]] virtual bool condemn_if_damaged() { return false; }
 };
 
 }  // namespace ordeal::host

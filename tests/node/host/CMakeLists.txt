@@ -10,7 +10,7 @@ if(ORDEAL_ROCKSDB)
     SOURCES faulty_disk.cc faulty_file_system.cc storage_harness.cc storage_model.cc
     DEPS ordeal::common ordeal::node_contract ordeal::host ordeal::host_rocksdb
     PRIVATE_DEPS fmt::fmt)
-  ordeal_test(host_power_loss_test SOURCES faulty_disk_test.cc power_loss_test.cc DEPS ordeal::host_faulty_disk fmt::fmt spdlog::spdlog
+  ordeal_test(host_power_loss_test SOURCES damaged_files_test.cc faulty_disk_test.cc power_loss_test.cc DEPS ordeal::host_faulty_disk fmt::fmt spdlog::spdlog
     LABEL storage TIMEOUT 900)
 endif()
 

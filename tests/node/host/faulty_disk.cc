@@ -231,11 +231,16 @@ DiskError FaultyDisk::rename(const std::string& from, const std::string& to) {
   std::string old_name;
   std::string new_name;
   Directory* directory = parent_of(from, old_name);
-  ORDEAL_CHECK(directory == parent_of(to, new_name));
+  Directory* target = parent_of(to, new_name);
   const Node* node = node_at(from);
-  if (node == nullptr) return DiskError::kNotFound;
+  if (node == nullptr || target == nullptr) return DiskError::kNotFound;
   if (node->file) node->file->kind = kind_of(to);
-  change(*directory, {{new_name, *node}, {old_name, std::nullopt}});
+  if (target == directory) {
+    change(*directory, {{new_name, *node}, {old_name, std::nullopt}});
+    return DiskError::kNone;
+  }
+  target->names[new_name] = target->durable[new_name] = *node;
+  change(*directory, {{old_name, std::nullopt}});
   return DiskError::kNone;
 }
 

@@ -78,7 +78,7 @@ class FaultyDisk {
   [[nodiscard]] DiskError sync(const Handle& file);
   [[nodiscard]] DiskError sync_directory(const std::string& path);
   [[nodiscard]] DiskError make_directory(const std::string& path);
-  /// Within one directory.
+  /// A journal never loses a file that moves to another directory, so that one has the new name at once.
   [[nodiscard]] DiskError rename(const std::string& from, const std::string& to);
   /// A file or an empty directory.
   [[nodiscard]] DiskError remove(const std::string& path);
