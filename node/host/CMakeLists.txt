@@ -2,9 +2,9 @@ add_subdirectory(duties)
 
 # Everything but RocksDB, so that ThreadSanitizer can run it.
 ordeal_library(host
-  HEADERS addresses.h answers.h core_thread.h http_parser.h http_server.h keys.h metrics.h
+  HEADERS addresses.h answers.h backup.h commands.h core_thread.h http_parser.h http_server.h keys.h metrics.h
           node.h open_storage.h options.h overlay.h peer_frame.h peers.h protocols.h supervisor.h
-  SOURCES addresses.cc answers.cc core_thread.cc http_parser.cc http_server.cc keys.cc
+  SOURCES addresses.cc answers.cc backup.cc commands.cc core_thread.cc http_parser.cc http_server.cc keys.cc
           metrics.cc node.cc options.cc options_yaml.cc overlay.cc peer_frame.cc peers.cc protocols.cc
           supervisor.cc
   DEPS ordeal::common ordeal::node_contract ordeal::kv ordeal::protocols ordeal::duties Boost::headers Threads::Threads

@@ -44,4 +44,8 @@ Result<PeerAddress> parse_peer(std::string_view text) {
   return PeerAddress{node, *std::move(for_peers), *std::move(for_clients)};
 }
 
+std::string to_text(const PeerAddress& peer) {
+  return fmt::format("{}={}/{}", node_name(peer.node), to_text(peer.peer), to_text(peer.api));
+}
+
 }  // namespace ordeal::host

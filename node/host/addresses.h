@@ -26,10 +26,13 @@ struct PeerAddress {
   NodeId node;
   Address peer;  ///< where its peers reach it
   Address api;   ///< where its clients reach it
+
+  friend bool operator==(const PeerAddress&, const PeerAddress&) = default;
 };
 using Peers = std::map<NodeId, PeerAddress>;
 
 /// "n1=10.0.0.1:9000/10.0.0.1:8000".
 [[nodiscard]] Result<PeerAddress> parse_peer(std::string_view text);
+[[nodiscard]] std::string to_text(const PeerAddress& peer);
 
 }  // namespace ordeal::host

@@ -37,18 +37,18 @@ json::array peers_of(const Gauges& gauges) {
 
 }  // namespace
 
-std::string endpoint_of(const NodeOptions& options, NodeId node) {
-  const auto it = options.peers.find(node);
-  return it == options.peers.end() ? std::string() : "http://" + to_text(it->second.api);
+std::string endpoint_of(const Peers& peers, NodeId node) {
+  const auto it = peers.find(node);
+  return it == peers.end() ? std::string() : "http://" + to_text(it->second.api);
 }
 
-HttpFault control_fault(const NodeOptions& options, const Error& error, const ProtocolStatus& status) {
+HttpFault control_fault(const Peers& peers, const Error& error, const ProtocolStatus& status) {
   if (error.code == ErrorCode::kInvalidArgument) return {ApiError::kBadRequest, error.message};
   if (error.code == ErrorCode::kUnsupported) return {ApiError::kUnsupported, error.message};
   if (error.code != ErrorCode::kUnavailable) return {ApiError::kInternal, error.message};
   if (status.role == "leader") return {ApiError::kMembershipBusy, error.message};
   return {status.leader == kNoNode ? ApiError::kNoLeader : ApiError::kNotLeader, error.message, status.leader,
-          endpoint_of(options, status.leader)};
+          endpoint_of(peers, status.leader)};
 }
 
 std::string print_status(const NodeOptions& options, const Gauges& gauges, std::int64_t pid) {
@@ -94,6 +94,12 @@ RequestOutcome outcome_of(const HttpAnswer& answer) {
   const auto* fault = std::get_if<HttpFault>(&answer);
   if (fault == nullptr) return RequestOutcome::kOk;
   return row_of(fault->error).definite ? RequestOutcome::kDefinite : RequestOutcome::kIndefinite;
+}
+
+HttpAnswer backup_answer(const Result<BackupPart>& part) {
+  if (part.ok()) return HttpContent{encode(*part), "application/octet-stream"};
+  const bool may_pass = part.error().code == ErrorCode::kUnavailable;
+  return HttpFault{may_pass ? ApiError::kBehind : ApiError::kBadRequest, part.error().message};
 }
 
 }  // namespace ordeal::host

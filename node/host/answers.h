@@ -12,15 +12,16 @@
 namespace ordeal::host {
 
 /// "http://10.0.0.2:8000"; empty for a node that is not among the peers.
-[[nodiscard]] std::string endpoint_of(const NodeOptions& options, NodeId node);
+[[nodiscard]] std::string endpoint_of(const Peers& peers, NodeId node);
 
 /// Why a change of leader or members was refused.
-[[nodiscard]] HttpFault control_fault(const NodeOptions& options, const Error& error,
-                                      const ProtocolStatus& status);
+[[nodiscard]] HttpFault control_fault(const Peers& peers, const Error& error, const ProtocolStatus& status);
 /// The body of GET /v1/status.
 [[nodiscard]] std::string print_status(const NodeOptions& options, const Gauges& gauges, std::int64_t pid);
 
 /// For metrics.
 [[nodiscard]] RequestOutcome outcome_of(const HttpAnswer& answer);
+
+[[nodiscard]] HttpAnswer backup_answer(const Result<BackupPart>& part);
 
 }  // namespace ordeal::host

@@ -1,5 +1,6 @@
-// ordeal-node: one replica, or its supervisor.
+// ordeal-node: one replica, its supervisor, or a one-time command.
 
+#include "node/host/commands.h"
 #include "node/host/node.h"
 #include "node/host/open_storage.h"
 #include "node/host/options.h"
@@ -31,6 +32,16 @@ int main(int argc, char** argv) {
   // Some shells start programs with SIGCHLD ignored: then a supervisor would not notice that its replica
   // ended.
   std::signal(SIGCHLD, SIG_DFL);
+  if (options.command != host::NodeCommand::kServe) {
+    const auto said = host::run_command(
+        options, [](const host::NodeOptions& of) { return host::open_storage(of, std::nullopt); });
+    if (said.ok()) {
+      std::fputs(said->c_str(), stdout);
+      return host::kExitStopped;
+    }
+    std::fprintf(stderr, "ordeal-node: %s\n", said.error().message.c_str());
+    return host::exit_code_of(said.error());
+  }
   if (options.supervised) {
     // What is wrong with the flags is said here and once, not by every replica that is started.
     if (const ordeal::Status status = host::check_protocol(options); !status.ok()) {

@@ -7,6 +7,7 @@
 #include "node/host/metrics.h"
 #include "node/host/peers.h"
 #include "node/host/protocols.h"
+#include "node/protocols/catalog.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -16,12 +17,12 @@
 #include <boost/asio.hpp>
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <csignal>
 #include <iterator>
 #include <map>
-#include <random>
 
 namespace ordeal::host {
 namespace {
@@ -33,6 +34,10 @@ using SystemError = boost::system::error_code;
 constexpr int kStopSteps = 50;
 constexpr std::chrono::milliseconds kStopStep{20};
 constexpr std::chrono::milliseconds kDiskPeriod{100};  // how often the peers may be told of the disk
+
+/// These tell of lost data, or of nodes that disagree.
+constexpr std::array<std::string_view, 4> kAlarmingEvents = {"recovering", "entries-lost", "other-cluster",
+                                                             "diverged"};
 
 // Open files that are not clients': RocksDB's, peers', logs.
 constexpr std::uint64_t kOtherFiles = 700;
@@ -59,11 +64,6 @@ void append(std::vector<T>& from, std::vector<T>& to) {
   from.clear();
 }
 
-int exit_code_of(const Error& error) {
-  if (error.code == ErrorCode::kInvalidArgument) return kExitBadArguments;
-  return error.code == ErrorCode::kCorruption ? kExitStorage : kExitInternal;
-}
-
 class Node : private HttpHandler, private CoreOutlet {
  public:
   Node(const NodeOptions& options)
@@ -73,7 +73,7 @@ class Node : private HttpHandler, private CoreOutlet {
         stop_timer_(io_),
         disk_timer_(io_),
         metrics_(options.plants),
-        rng_(seed()),
+        rng_(fresh_seed()),
         machine_(make_state_machine(options)),
         core_thread_({[this](const Error& error) { fail(error); },
                       [this](Duration sync, std::uint64_t bytes) { metrics_.storage_write(sync, bytes); }}) {}
@@ -125,11 +125,6 @@ class Node : private HttpHandler, private CoreOutlet {
   [[nodiscard]] bool condemn_if_damaged() { return storage_ && storage_->condemn_if_damaged(); }
 
  private:
-  static std::uint64_t seed() {
-    std::random_device device;
-    return static_cast<std::uint64_t>(device()) << 32 | device();
-  }
-
   /// --seed decides only what the core draws in its steps. What it draws when it is made identifies this
   /// start of the process, and must differ even from an earlier start whose data was lost.
   [[nodiscard]] Rng core_rng() const {
@@ -153,6 +148,8 @@ class Node : private HttpHandler, private CoreOutlet {
     peers.self = options_.id;
     peers.peers = options_.peers;
     peers.listen = options_.peer_listen;
+    peers.joins = options_.join;
+    peers.admits_joiners = find_protocol(options_.protocol)->powers.members;
     auto transport = make_peer_transport(io_, std::move(peers), [this](PeerMessage message) {
       messages_.push_back(std::move(message));
       submit_soon();
@@ -178,6 +175,7 @@ class Node : private HttpHandler, private CoreOutlet {
     if (stopping_) return http_->answer(token, HttpFault{ApiError::kStopping, "the node is stopping"});
     if (std::holds_alternative<StatusCall>(call.what)) return ask_status(token, /*metrics=*/false);
     if (std::holds_alternative<MetricsCall>(call.what)) return ask_status(token, /*metrics=*/true);
+    if (const auto* backup = std::get_if<BackupCall>(&call.what)) return ask_backup(token, *backup);
     if (const auto* leadership = std::get_if<LeadershipCall>(&call.what)) {
       return ask_change(token, [target = leadership->target](Core& core, Now now) {
         return core.transfer_leadership(now, target);
@@ -271,25 +269,37 @@ class Node : private HttpHandler, private CoreOutlet {
     });
   }
 
+  void ask_backup(ClientToken token, const BackupCall& call) {
+    if (!has_backups(options_))
+      return http_->answer(token, HttpFault{ApiError::kUnsupported, options_.protocol + " has no backups"});
+    const auto reply = [this, token](const Result<BackupPart>& part) {
+      asio::post(io_, [this, token, answer = backup_answer(part)] { http_->answer(token, answer); });
+    };
+    core_thread_.control([call, reply](Core& core, Now now) { core.read_backup(now, call, reply); });
+  }
+
   template <class Change>
   void ask_change(ClientToken token, Change change) {
-    core_thread_.control([this, token, change](Core& core, Now now) {
+    core_thread_.control([this, token, change, peers = peers_->addresses()](Core& core, Now now) {
       const Status status = change(core, now);
       HttpAnswer answer = HttpContent{R"({"accepted":true})"};
-      if (!status.ok()) answer = control_fault(options_, status.error(), core.status());
+      if (!status.ok()) answer = control_fault(peers, status.error(), core.status());
       asio::post(io_, [this, token, answer] { http_->answer(token, answer); });
     });
   }
 
   void change_members(ClientToken token, const Members& members) {
-    for (const auto* nodes : {&members.voters, &members.learners}) {
-      for (const NodeId node : *nodes) {
-        if (options_.peers.contains(node)) continue;
-        return http_->answer(token, HttpFault{ApiError::kBadRequest,
-                                              fmt::format("{} has no --peer at this node", node_name(node))});
+    ask_change(token, [members, peers = peers_->addresses()](Core& core, Now now) -> Status {
+      const ProtocolStatus status = core.status();
+      for (const auto* nodes : {&members.voters, &members.learners}) {
+        for (const NodeId node : *nodes) {
+          // A member that has joined may be down, and then nobody knows its address.
+          if (peers.contains(node) || std::ranges::count(status.peers, node, &PeerStatus::node) > 0) continue;
+          return invalid_argument(
+              fmt::format("{} has no --peer at this node, and has not connected. Start it with --join true",
+                          node_name(node)));
+        }
       }
-    }
-    ask_change(token, [members](Core& core, Now now) {
       return core.change_members(now, members.voters, members.learners);
     });
   }
@@ -330,7 +340,7 @@ class Node : private HttpHandler, private CoreOutlet {
   }
 
   [[nodiscard]] HttpFault refuse(const Refused& refused) const {
-    return refusal_fault(refused, endpoint_of(options_, refused.leader),
+    return refusal_fault(refused, endpoint_of(peers_->addresses(), refused.leader),
                          options_.on_follower == OnFollower::kRedirect);
   }
 
@@ -339,7 +349,9 @@ class Node : private HttpHandler, private CoreOutlet {
     if (event.name == "recovering" || event.name == "recovered") recovering_ = event.name == "recovering";
     if (event.name == "recovered") storage_->retire_damaged();
     ++events_[event.name];
-    if (!event.text.empty()) spdlog::info("{}: {}", event.name, event.text);
+    const auto level =
+        std::ranges::count(kAlarmingEvents, event.name) > 0 ? spdlog::level::warn : spdlog::level::info;
+    if (!event.text.empty()) spdlog::log(level, "{}: {}", event.name, event.text);
   }
 
   // --- The end
@@ -415,6 +427,11 @@ std::optional<int> run_until_damaged(const NodeOptions& options, const OpenStora
 }
 
 }  // namespace
+
+int exit_code_of(const Error& error) {
+  if (error.code == ErrorCode::kInvalidArgument) return kExitBadArguments;
+  return error.code == ErrorCode::kCorruption ? kExitStorage : kExitInternal;
+}
 
 int run_node(const NodeOptions& options, const OpenStorage& open_storage) {
   if (const Status status = check_protocol(options); !status.ok()) {

@@ -17,6 +17,7 @@ inline constexpr int kExitStopped = 0;
 inline constexpr int kExitStorage = 3;
 inline constexpr int kExitBadArguments = 254;
 inline constexpr int kExitInternal = 255;
+[[nodiscard]] int exit_code_of(const Error& error);
 
 /// Opens what `--storage` names. `left_out`: first byte of keys that do not get into snapshots.
 using OpenStorage = std::function<Result<std::unique_ptr<Storage>>(std::optional<char> left_out)>;

@@ -200,9 +200,11 @@ Status check_complete(NodeOptions& options) {
   const auto missing = [](std::string_view flag) {
     return invalid_argument(fmt::format("--{} is missing", flag));
   };
+  if (options.command == NodeCommand::kBackup) return {};
   if (options.id == kNoNode) return missing("id");
   if (options.cluster.empty()) return missing("cluster");
   if (options.data.empty() && options.storage == StorageKind::kRocksdb) return missing("data");
+  if (options.command != NodeCommand::kServe) return {};
   if (options.listen.host.empty()) return missing("listen");
   if (options.peer_listen.host.empty()) return missing("peer-listen");
   if (!options.peers.contains(options.id))
@@ -224,6 +226,30 @@ Status check_complete(NodeOptions& options) {
   }
   if (options.clients_max == 0) return invalid_argument("--clients-max must be at least 1");
   return {};
+}
+
+void add_commands(CLI::App& app, NodeOptions& options) {
+  const auto add = [&](NodeCommand command, const char* name, const char* help) {
+    CLI::App* added = app.add_subcommand(name, help);
+    added->fallthrough()->callback([&options, command] { options.command = command; });
+    return added;
+  };
+  const auto add_operand = [&](CLI::App* command, const char* name, const char* help) {
+    return command->add_option_function<std::string>(
+        name, [&options](const std::string& text) { options.operands.push_back(text); }, help);
+  };
+  app.require_subcommand(0, 1);
+  add(NodeCommand::kInit, "init", "Make this empty node a new cluster, without waiting for its peers.");
+  CLI::App* carry_on =
+      add(NodeCommand::kContinue, "continue",
+          "Make this stopped node a new cluster with its data. Writes that it lacks are lost.");
+  add_operand(carry_on, "COPY", "Take the data from this folder, such as one that was moved aside.");
+  CLI::App* restore =
+      add(NodeCommand::kRestore, "restore", "Make this empty node a new cluster with a backup's data.");
+  add_operand(restore, "FILE", "Read this backup.")->required();
+  CLI::App* backup = add(NodeCommand::kBackup, "backup", "Take a consistent backup of a running cluster.");
+  add_operand(backup, "ADDRESS", "Ask the node whose API is at HOST:PORT.")->required();
+  add_operand(backup, "FILE", "Write the backup to this new file.")->required();
 }
 
 }  // namespace
@@ -248,6 +274,7 @@ Result<CommandLine> parse_command_line(int argc, const char* const* argv) {
         ->expected(1, setting.repeatable ? 1000 : 1)
         ->take_all();
   }
+  add_commands(app, options);
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {

@@ -19,7 +19,13 @@ namespace ordeal::host {
 enum class StorageKind : std::uint8_t { kRocksdb, kMemory };
 enum class OnFollower : std::uint8_t { kForward, kRedirect };
 
+/// All but the first are in commands.h.
+enum class NodeCommand : std::uint8_t { kServe, kInit, kContinue, kRestore, kBackup };
+
 struct NodeOptions {
+  NodeCommand command = NodeCommand::kServe;
+  std::vector<std::string> operands;  ///< of the command
+  bool salvages = false;              ///< `data` is only read, as far as it is whole
   NodeId id;
   std::string cluster;
   std::string data;

@@ -35,6 +35,7 @@ Bytes encode(const Hello& hello) {
   encoder.bytes(hello.cluster);
   encoder.u32(hello.from.value());
   encoder.u32(hello.to.value());
+  encoder.bytes(hello.address);
   return std::move(encoder).take();
 }
 
@@ -44,6 +45,7 @@ Result<Hello> decode_hello(std::string_view payload) {
   hello.cluster = decoder.bytes();
   hello.from = NodeId(decoder.u32());
   hello.to = NodeId(decoder.u32());
+  hello.address = decoder.bytes();
   if (!decoder.finished() || hello.from == kNoNode)
     return invalid_argument("the handshake cannot be decoded");
   return hello;

@@ -27,7 +27,8 @@ enum class FrameKind : std::uint8_t { kHello = 1, kWelcome = 2, kRefused = 3, kM
 struct Hello {
   std::string cluster;
   NodeId from;
-  NodeId to;  ///< whom the sender believes to have reached
+  NodeId to;                 ///< whom the sender believes to have reached
+  std::string address = {};  ///< of a sender with `--join true`, written as for `--peer`; else empty
 
   friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -20,10 +20,13 @@ using ErrorCodeOf = boost::system::error_code;
 
 constexpr std::size_t kPeerReadSize = 64UL * 1024;
 constexpr std::size_t kInboundMax = 64;
+constexpr std::size_t kJoinersMax = 32;
 constexpr std::chrono::seconds kGreetingLimit{5};
 constexpr std::chrono::seconds kConnectLimit{1};
 
 using CountersOf = std::map<NodeId, PeerStats>;
+/// Gives the sender of a hello its counters, or says why it is not a peer.
+using Admit = std::function<std::optional<std::string>(const Hello& hello)>;
 
 void tune(tcp::socket& socket, Duration unacknowledged_max) {
   ErrorCodeOf ignored;  // Ignored: a connection that is not tuned works as well, only slower.
@@ -114,7 +117,9 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
   void greet() {
     tune(socket_, options_.unacknowledged_max);
     active_.clear();
-    append_frame(FrameKind::kHello, encode(Hello{options_.cluster, options_.self, peer_.node}), active_);
+    Hello hello{options_.cluster, options_.self, peer_.node};
+    if (options_.joins) hello.address = to_text(options_.peers.at(options_.self));
+    append_frame(FrameKind::kHello, encode(hello), active_);
     limit(kGreetingLimit);
     asio::async_write(socket_, asio::buffer(active_), then([this](std::size_t) {
                         reader_ = FrameReader();
@@ -202,12 +207,13 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
 /// A connection that a peer opened to us.
 class Inbound : public std::enable_shared_from_this<Inbound> {
  public:
-  Inbound(tcp::socket socket, const PeersOptions& options, CountersOf& counters,
+  Inbound(tcp::socket socket, const PeersOptions& options, CountersOf& counters, Admit admit,
           const PeerTransport::OnMessage& on_message)
       : socket_(std::move(socket)),
         timer_(socket_.get_executor()),
         options_(options),
         counters_(counters),
+        admit_(std::move(admit)),
         on_message_(on_message) {}
 
   void start() {
@@ -260,9 +266,7 @@ class Inbound : public std::enable_shared_from_this<Inbound> {
     const auto hello = decode_hello(frame.payload);
     if (!hello.ok()) return fail(hello.error().message), false;
     auto refusal = refuse_hello(*hello, options_.cluster, options_.self);
-    if (!refusal && !counters_.contains(hello->from))
-      refusal = fmt::format("{} is not among the peers of {}. Add it with --peer", node_name(hello->from),
-                            node_name(options_.self));
+    if (!refusal) refusal = admit_(*hello);
     if (refusal) return refuse(*refusal), false;
     from_ = hello->from;
     counters_.at(from_).disk_full = false;
@@ -296,6 +300,7 @@ class Inbound : public std::enable_shared_from_this<Inbound> {
   asio::steady_timer timer_;
   const PeersOptions& options_;
   CountersOf& counters_;
+  Admit admit_;
   const PeerTransport::OnMessage& on_message_;
   FrameReader reader_;
   NodeId from_;  // kNoNode until the greeting
@@ -304,7 +309,11 @@ class Inbound : public std::enable_shared_from_this<Inbound> {
 class TcpPeers : public PeerTransport {
  public:
   TcpPeers(asio::io_context& io, PeersOptions options, OnMessage on_message)
-      : options_(std::move(options)), on_message_(std::move(on_message)), acceptor_(io) {
+      : io_(io),
+        options_(std::move(options)),
+        addresses_(options_.peers),
+        on_message_(std::move(on_message)),
+        acceptor_(io) {
     for (const auto& [node, peer] : options_.peers) {
       if (node == options_.self) continue;
       outbound_[node] = std::make_shared<Outbound>(io, options_, peer, counters_[node]);
@@ -342,6 +351,7 @@ class TcpPeers : public PeerTransport {
   }
 
   [[nodiscard]] const CountersOf& stats() const override { return counters_; }
+  [[nodiscard]] const Peers& addresses() const override { return addresses_; }
 
   void stop() override {
     ErrorCodeOf ignored;  // Ignored: it is being thrown away.
@@ -353,6 +363,29 @@ class TcpPeers : public PeerTransport {
   }
 
  private:
+  /// A joiner connects to every member for as long as it runs, so nobody has to store its address.
+  std::optional<std::string> admit(const Hello& hello) {
+    if (options_.peers.contains(hello.from)) return std::nullopt;
+    const std::string name = node_name(hello.from);
+    const Result<PeerAddress> joiner = parse_peer(hello.address);
+    if (!options_.admits_joiners || !joiner.ok() || joiner->node != hello.from) {
+      return fmt::format("{} is not among the peers of {}. Add it with --peer{}", name,
+                         node_name(options_.self),
+                         options_.admits_joiners ? ", or start it with --join true" : "");
+    }
+    if (addresses_.contains(hello.from)) {
+      if (addresses_.at(hello.from) == *joiner) return std::nullopt;
+      outbound_.at(hello.from)->stop();
+    } else if (addresses_.size() >= options_.peers.size() + kJoinersMax) {
+      return fmt::format("too many nodes have joined {}. Add {} with --peer", node_name(options_.self), name);
+    }
+    spdlog::info("peer {} joins", printable(hello.address, kHelloPayloadMax));
+    addresses_[hello.from] = *joiner;
+    outbound_[hello.from] = std::make_shared<Outbound>(io_, options_, *joiner, counters_[hello.from]);
+    outbound_[hello.from]->connect();
+    return std::nullopt;
+  }
+
   void accept() {
     acceptor_.async_accept([this](ErrorCodeOf error, tcp::socket socket) {
       if (!acceptor_.is_open()) return;
@@ -364,12 +397,16 @@ class TcpPeers : public PeerTransport {
   void take(tcp::socket socket) {
     std::erase_if(inbound_, [](const auto& weak) { return weak.expired(); });
     if (inbound_.size() >= kInboundMax) return;  // closes it
-    auto connection = std::make_shared<Inbound>(std::move(socket), options_, counters_, on_message_);
+    auto connection = std::make_shared<Inbound>(
+        std::move(socket), options_, counters_, [this](const Hello& hello) { return admit(hello); },
+        on_message_);
     inbound_.push_back(connection);
     connection->start();
   }
 
+  asio::io_context& io_;
   PeersOptions options_;
+  Peers addresses_;
   OnMessage on_message_;
   tcp::acceptor acceptor_;
   CountersOf counters_;

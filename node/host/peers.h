@@ -37,6 +37,8 @@ struct PeersOptions {
   NodeId self;
   Peers peers;  ///< itself is skipped
   Address listen;
+  bool joins = false;           ///< tells its peers where it is, since their flags may not name it
+  bool admits_joiners = false;  ///< such a node becomes a peer until this process ends
   Duration unacknowledged_max =
       seconds(2);  ///< then a connection is given up (a cut eats packets in silence)
   Duration backoff_min = milliseconds(50);
@@ -57,6 +59,8 @@ class PeerTransport {
   /// Tells all peers, now and whenever one connects, whether the disk of this node is full.
   virtual void tell_disk_full(bool full) = 0;
   [[nodiscard]] virtual const std::map<NodeId, PeerStats>& stats() const = 0;
+  /// Those of the options, and those that have joined.
+  [[nodiscard]] virtual const Peers& addresses() const = 0;
   virtual void stop() = 0;
 };
 

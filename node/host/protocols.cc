@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <random>
 
 namespace ordeal::host {
 namespace {
@@ -85,6 +86,11 @@ Status try_core(const NodeOptions& options, const ProtocolRow& row) {
 
 }  // namespace
 
+std::uint64_t fresh_seed() {
+  std::random_device device;
+  return static_cast<std::uint64_t>(device()) << 32 | device();
+}
+
 Status check_protocol(const NodeOptions& options) {
   const ProtocolRow* row = find_protocol(options.protocol);
   if (row == nullptr)
@@ -103,6 +109,10 @@ Result<std::unique_ptr<Protocol>> make_protocol(const NodeOptions& options, cons
   CoreConfig config = core_config(options);
   config.damaged = storage.replaces_damaged();
   return make_core_or_twins(row_of(options), config, storage.view(), storage.applied_at_open(), now, rng);
+}
+
+bool has_backups(const NodeOptions& options) {
+  return row_of(options).powers.log && row_of(options).refound != nullptr;
 }
 
 std::unique_ptr<StateMachine> make_state_machine(const NodeOptions& options) {

@@ -50,7 +50,7 @@ rocksdb::DBOptions database_options(const RocksOptions& how) {
   // acknowledged writes among it. A torn record at the very end is what a crash leaves.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   // PLANT S2
-  if (how.plants.has(StorageBug::kS2))
+  if (how.plants.has(StorageBug::kS2) || how.salvages)
     options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   options.paranoid_checks = true;
   options.allow_concurrent_memtable_write = false;  // there is one writer
@@ -224,36 +224,46 @@ Result<std::unique_ptr<RocksDatabase>> RocksDatabase::open(const RocksOptions& h
 }
 
 Status RocksDatabase::open_files(const RocksOptions& how) {
+  if (how.salvages) {
+    const Status opened = open_database(how);
+    return opened.ok() ? read_notes() : opened;
+  }
   if (Status made = make_directory(*env_, directory_); !made.ok()) return made;
   if (Status moved = damaged_files().move_aside(); !moved.ok()) return moved;
   const Result<bool> replaces_damaged = damaged_files().exist();
   if (!replaces_damaged.ok()) return replaces_damaged.error();
   notes_.replaces_damaged = *replaces_damaged;
 
+  if (Status opened = open_database(how); !opened.ok()) return opened;
+  // The folder of another node is left alone, even if it is damaged.
+  if (Status own = check_owner(how.identity); !own.ok()) return own;
+  auto mark = DurableMark::open(*env_, directory_);
+  if (!mark.ok()) return mark.error();
+  mark_ = std::move(*mark);
+  if (Status whole = how.plants.has(StorageBug::kS2) ? Status() : check_mark(); !whole.ok()) return whole;
+  watcher_->db = db_.get();
+  if (Status read = read_notes(); !read.ok()) return read;
+  return write_notes(how.identity);
+}
+
+Status RocksDatabase::open_database(const RocksOptions& how) {
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
   for (const char* name : {"default", "log", "state"}) families.emplace_back(name, family_options(how));
   rocksdb::DB* db = nullptr;
   rocksdb::DBOptions options = database_options(how);
   options.env = env_.get();
   options.listeners.push_back(watcher_);
-  const bool checked = !how.plants.has(StorageBug::kS2);
-  if (checked) no_gaps_ = std::make_unique<NoGaps>();
+  if (!how.plants.has(StorageBug::kS2)) no_gaps_ = std::make_unique<NoGaps>();
   options.wal_filter = no_gaps_.get();
-  const rocksdb::Status status = rocksdb::DB::Open(options, directory_, families, &families_, &db);
+  const rocksdb::Status status =
+      how.salvages ? rocksdb::DB::OpenForReadOnly(options, directory_, families, &families_, &db)
+                   : rocksdb::DB::Open(options, directory_, families, &families_, &db);
   db_.reset(db);
   if (const rocksdb::Status read = guard_->status(); !read.ok())
     return rocks_error(read, "opening " + directory_);
   guard_->note(status);
   if (!status.ok()) return open_error(directory_, status, has_proved_damage());
-  // The folder of another node is left alone, even if it is damaged.
-  if (Status own = check_owner(how.identity); !own.ok()) return own;
-  auto mark = DurableMark::open(*env_, directory_);
-  if (!mark.ok()) return mark.error();
-  mark_ = std::move(*mark);
-  if (Status whole = checked ? check_mark() : Status(); !whole.ok()) return whole;
-  watcher_->db = db;
-  if (Status read = read_notes(); !read.ok()) return read;
-  return write_notes(how.identity);
+  return {};
 }
 
 Status RocksDatabase::check_mark() const {

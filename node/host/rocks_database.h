@@ -112,6 +112,7 @@ class RocksDatabase {
   explicit RocksDatabase(const RocksOptions& how);
 
   [[nodiscard]] Status open_files(const RocksOptions& how);
+  [[nodiscard]] Status open_database(const RocksOptions& how);
   [[nodiscard]] Status check_owner(const std::string& identity) const;
   [[nodiscard]] Status check_mark() const;
   [[nodiscard]] Status read_notes();

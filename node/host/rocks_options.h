@@ -34,6 +34,8 @@ struct RocksOptions {
   bool repairs = false;
   /// Else the error ends with this sentence.
   std::string damage_advice = "Keep the folder";
+  /// Opens the database only to read it, as it was before the first damaged record of its log files.
+  bool salvages = false;
 };
 
 }  // namespace ordeal::host

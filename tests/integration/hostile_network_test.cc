@@ -49,6 +49,7 @@ class NodeUnderTest {
   /// `before`: a command that runs the one behind it.
   explicit NodeUnderTest(std::vector<std::string> more = {}, std::vector<std::string> before = {}) {
     more.insert(more.end(), {"--voter", "n1", "--election-timeout", "300ms", "--heartbeat", "50ms"});
+    EXPECT_EQ(run_program(node_command(1, directory_.path(), ports_, {"init"})).exit_code, 0);
     std::vector<std::string> command = node_command(1, directory_.path(), ports_, more);
     if (!before.empty()) command[0] = std::string(ORDEAL_BINARY_DIR) + '/' + command[0];
     command.insert(command.begin(), before.begin(), before.end());

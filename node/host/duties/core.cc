@@ -36,13 +36,15 @@ Core::Core(const CoreParts& parts, Rng rng)
       outlet_(*parts.outlet),
       request_memory_(parts.request_memory),
       rng_(rng),
-      applied_(parts.storage->applied_at_open()) {}
+      applied_(parts.storage->applied_at_open()),
+      backups_(*parts.storage) {}
 
 Status Core::turn(Now now, Inbox& inbox) {
   const bool tick = inbox.empty() && inputs_.empty();
   take_storage(inbox.storage);
   for (PeerMessage& message : inbox.messages) inputs_.emplace_back(std::move(message));
   forget_old(now);
+  backups_.expire(now.monotonic);
   take_submissions(now, inbox.submissions);
   const std::vector<Control> controls = std::move(inbox.controls);
   inbox.clear();
@@ -68,8 +70,11 @@ void Core::take_storage(std::vector<StorageProgress>& progress) {
       inputs_.emplace_back(StorageDone{durable_});
     }
     for (Input& input : step.inputs) {
-      if (const auto* installed = std::get_if<SnapshotInstalled>(&input)) applied_ = installed->index;
-      inputs_.push_back(std::move(input));
+      if (const auto* installed = std::get_if<SnapshotInstalled>(&input)) {
+        applied_ = installed->index;
+        installing_ = false;
+      }
+      if (!backups_.take(input)) inputs_.push_back(std::move(input));
     }
   }
   if (!progress.empty()) release_held();
@@ -102,7 +107,10 @@ Status Core::carry_out(Output& output) {
   }
   for (const Refusal& refusal : output.refusals) refuse(refusal);
   take_replies(output.forwarded_replies);
-  for (SnapshotStep& step : output.snapshots) storage_.carry_out(std::move(step), applied_);
+  for (SnapshotStep& step : output.snapshots) {
+    installing_ = installing_ || std::holds_alternative<SnapshotInstall>(step);
+    storage_.carry_out(std::move(step), applied_);
+  }
   if (!output.snapshots.empty()) storage_.flush();
   for (const Event& event : output.events) outlet_.happened(event);
   next_wake_ = output.next_wake;
@@ -211,6 +219,10 @@ Status Core::change_members(Now now, std::vector<NodeId> voters, std::vector<Nod
   if (control == nullptr) return Error{ErrorCode::kUnsupported, "this protocol has a fixed membership"};
   auto output = control->change(now, rng_, std::move(voters), std::move(learners));
   return output.ok() ? carry_out(*output) : Status(output.error());
+}
+
+void Core::read_backup(Now now, const BackupCall& call, BackupReads::Reply reply) {
+  backups_.read(call, installing_ ? std::nullopt : std::optional(applied_), now.monotonic, std::move(reply));
 }
 
 }  // namespace ordeal::host

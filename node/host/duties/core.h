@@ -7,6 +7,7 @@
 #include "common/prng.h"
 #include "common/result.h"
 #include "common/time.h"
+#include "node/host/duties/backup_reads.h"
 #include "node/host/duties/storage.h"
 #include "node/protocol.h"
 #include "node/store.h"
@@ -109,6 +110,7 @@ class Core {
   [[nodiscard]] ProtocolStatus status() const { return protocol_.status(); }
   [[nodiscard]] Status transfer_leadership(Now now, NodeId target);
   [[nodiscard]] Status change_members(Now now, std::vector<NodeId> voters, std::vector<NodeId> learners);
+  void read_backup(Now now, const BackupCall& call, BackupReads::Reply reply);
 
  private:
   struct Pending {
@@ -145,7 +147,9 @@ class Core {
   Ticket durable_;             // only grows
   LogIndex applied_;           // of the last entry that was executed
   std::size_t unflushed_ = 0;  // effects that ride along with the next write
+  bool installing_ = false;    // a snapshot, so the stored state may be ahead of applied_
   MonotonicTime next_wake_;
+  BackupReads backups_;
 
   std::deque<Pending> pending_;  // requests first_pending_, first_pending_ + 1, ...
   RequestId first_pending_{1};

@@ -12,6 +12,7 @@ namespace ordeal::host {
 namespace {
 
 constexpr std::string_view kKvPrefix = "/v1/kv/";
+constexpr std::string_view kBackupPrefix = "/v1/backup/";
 
 HttpFault bad_request(std::string message) {
   return {ApiError::kBadRequest, std::move(message)};
@@ -107,11 +108,25 @@ Call route_members(const HttpRequest& request) {
   return {Route::kMembers, MembersCall{std::move(*members)}};
 }
 
+/// ID/INDEX/OFFSET
+Call route_backup(std::string_view rest) {
+  std::array<std::uint64_t, 3> numbers{};
+  for (std::uint64_t& number : numbers) {
+    const std::size_t end = &number == &numbers.back() ? rest.size() : std::min(rest.find('/'), rest.size());
+    const auto parsed = to_number<std::uint64_t>(rest.substr(0, end));
+    if (!parsed) return {Route::kBackup, bad_request("write /v1/backup/ID/INDEX/OFFSET, with whole numbers")};
+    number = *parsed;
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+  }
+  return {Route::kBackup, BackupCall{SnapshotId(numbers[0]), LogIndex(numbers[1]), numbers[2]}};
+}
+
 }  // namespace
 
 std::string_view to_text(Route route) {
-  constexpr std::array<std::string_view, kRouteCount> kNames = {
-      "txn", "get", "put", "delete", "status", "leadership", "members", "healthz", "metrics", "unknown"};
+  constexpr std::array<std::string_view, kRouteCount> kNames = {"txn",     "get",        "put",     "delete",
+                                                                "status",  "leadership", "members", "healthz",
+                                                                "metrics", "backup",     "unknown"};
   return kNames[static_cast<std::size_t>(route)];
 }
 
@@ -130,6 +145,8 @@ Call route_request(HttpRequest& request) {
   if (path == "/v1/leadership") return post ? route_leadership(request) : not_post();
   if (path == "/v1/members") return post ? route_members(request) : not_post();
   if (path == "/v1/status") return get ? Call{Route::kStatus, StatusCall{}} : not_get();
+  if (path.starts_with(kBackupPrefix))
+    return get ? route_backup(path.substr(kBackupPrefix.size())) : not_get();
   if (path == "/healthz") return get ? Call{Route::kHealth, HealthCall{}} : not_get();
   if (path == "/metrics") return get ? Call{Route::kMetrics, MetricsCall{}} : not_get();
   return {Route::kUnknown, HttpFault{ApiError::kNotFound, "unknown route. See docs/formats/node-api.md"}};

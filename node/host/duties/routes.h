@@ -3,6 +3,7 @@
 
 #include "common/ids.h"
 #include "node/host/duties/api_json.h"
+#include "node/host/duties/backup_reads.h"
 #include "node/host/duties/http_message.h"
 
 #include <array>
@@ -22,9 +23,10 @@ enum class Route : std::uint8_t {
   kMembers,
   kHealth,
   kMetrics,
+  kBackup,
   kUnknown,  ///< what was refused before it had one
 };
-inline constexpr std::size_t kRouteCount = 10;
+inline constexpr std::size_t kRouteCount = 11;
 /// For metrics: "txn", "get", "put", ...
 [[nodiscard]] std::string_view to_text(Route route);
 
@@ -45,7 +47,9 @@ struct MetricsCall {};
 
 struct Call {
   Route route = Route::kUnknown;
-  std::variant<HttpFault, KvCall, StatusCall, LeadershipCall, MembersCall, HealthCall, MetricsCall> what;
+  std::variant<HttpFault, KvCall, StatusCall, LeadershipCall, MembersCall, HealthCall, MetricsCall,
+               BackupCall>
+      what;
 };
 
 /// The body may be moved from.
