@@ -2,6 +2,8 @@
 
 #include "common/fields.h"
 
+#include <algorithm>
+
 namespace ordeal::kv {
 namespace {
 
@@ -9,6 +11,7 @@ constexpr std::uint8_t kFormat = 1;         // of replies, and the first of comm
 constexpr std::uint8_t kCommandFormat = 2;  // of the commands that are made now
 constexpr std::uint8_t kCommandWithToken = 3;
 constexpr std::uint8_t kCommandWithTimeout = 4;
+constexpr std::uint8_t kCommandWithDeletion = 5;
 constexpr std::uint8_t kReplyWithToken = 2;
 constexpr std::size_t kTimeoutSize = 9;  // version and timeout
 constexpr std::size_t kStepSizeMin = 5;  // kind and an empty key
@@ -40,6 +43,10 @@ Step decode_step(Decoder& decoder) {
   return step;
 }
 
+bool deletes(const Command& command) {
+  return std::ranges::count(command.steps, StepKind::kDelete, &Step::kind) > 0;
+}
+
 }  // namespace
 
 void encode_stored(Encoder& encoder, const Stored& stored) {
@@ -54,6 +61,7 @@ Stored decode_stored(Decoder& decoder) {
 
 Bytes encode(const Command& command) {
   Encoder encoder;
+  if (deletes(command)) encoder.u8(kCommandWithDeletion);
   encoder.u8(command.token.empty() ? kCommandFormat : kCommandWithToken);
   if (!command.token.empty()) encoder.bytes(command.token);
   encoder.boolean(command.session.has_value());
@@ -86,8 +94,10 @@ Result<Command> decode_command(std::string_view bytes) {
   if (timeout_of(bytes)) bytes.remove_prefix(kTimeoutSize);
   Decoder decoder(bytes);
   Command command;
-  const std::uint8_t format = decoder.u8();
-  if (format < kFormat || format > kCommandWithToken) decoder.fail();
+  std::uint8_t format = decoder.u8();
+  const bool must_delete = format == kCommandWithDeletion;
+  if (must_delete) format = decoder.u8();
+  if (format < (must_delete ? kCommandFormat : kFormat) || format > kCommandWithToken) decoder.fail();
   if (format == kCommandWithToken) command.token = decoder.bytes();
   if (decoder.boolean()) {
     const std::uint64_t client = decoder.u64();
@@ -96,12 +106,17 @@ Result<Command> decode_command(std::string_view bytes) {
   const std::uint32_t count = decoder.count(kStepSizeMin);
   command.steps.reserve(count);
   for (std::uint32_t i = 0; i < count && decoder.ok(); ++i) command.steps.push_back(decode_step(decoder));
+  if (must_delete && !deletes(command)) decoder.fail();
   if (!decoder.finished()) return Error{ErrorCode::kCorruption, "the bytes are not an encoded command"};
   return command;
 }
 
 bool is_first_version(std::string_view command) {
   return command.front() == static_cast<char>(kFormat);
+}
+
+bool ends_tombstones(std::string_view command) {
+  return command[timeout_of(command) ? kTimeoutSize : 0] == static_cast<char>(kCommandWithDeletion);
 }
 
 Bytes encode(const Reply& reply) {

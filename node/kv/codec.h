@@ -7,16 +7,17 @@
 //   then for each step
 //            u8 kind, bytes key, [bytes value: all but get and delete], [bool has expected, [bytes]: cas,
 //            add]
-//            or u8 4, i64 timeout in nanoseconds, and a command of version 2 or 3
+//            or u8 4, i64 timeout in nanoseconds, and a command of version 2, 3 or 5
+//            or u8 5, and a command of version 2 or 3 that deletes a key
 //   reply:   u8 version (1 or 2), [bytes token: 2], u8 code, bool duplicate, u64 index, u32 results, then for
 //   each result
 //            bool ok, u64 version, stored
 //   stored:  u8 0 (nothing) | u8 1, bytes | u8 2, u32 count, bytes each
 //
-// Version 2 of a command says the same; what differs is sessions.h. What has no token has a version without
-// one. An entry keeps its meaning for ever,
-// whichever release applies it, or replicas part. A kind of step that a release does not know is no command
-// to it, so nobody may ask for a new one before every node has the release that knows it.
+// Version 2 of a command says the same; what differs is sessions.h. Only version 5 has tombstones that end
+// (tombstones.h). What has no token has a version without one. An entry keeps its meaning for ever, whichever
+// release applies it, or replicas part. A kind of step that a release does not know is no command to it, so
+// nobody may ask for a new one before every node has the release that knows it.
 
 #include "common/codec.h"
 #include "common/kv_api.h"
@@ -44,6 +45,8 @@ inline constexpr Duration kTimeoutMax = seconds(86'400);
 [[nodiscard]] Result<Command> decode_command(std::string_view bytes);
 /// Its version is 1. Requires: decode_command takes it.
 [[nodiscard]] bool is_first_version(std::string_view command);
+/// Its version is 5. Requires: decode_command takes it.
+[[nodiscard]] bool ends_tombstones(std::string_view command);
 [[nodiscard]] Result<Reply> decode_reply(std::string_view bytes);
 
 void encode_stored(Encoder& encoder, const Stored& stored);

@@ -2,6 +2,7 @@
 
 #include "common/codec.h"
 #include "node/kv/codec.h"
+#include "node/kv/counter.h"
 
 #include <algorithm>
 #include <vector>
@@ -14,6 +15,7 @@ constexpr std::string_view kUsePrefix = "su";
 constexpr std::string_view kUseEnd = "sv";
 constexpr std::string_view kCountKey = "sn";
 constexpr std::string_view kForgottenKey = "se";
+constexpr std::string_view kOldestKey = "so";
 constexpr std::string_view kRangePrefix = "sf";
 constexpr std::string_view kRangeEnd = "sg";
 
@@ -27,22 +29,6 @@ Bytes use_key(LogIndex index, std::uint64_t client) {
 
 Error damaged() {
   return {ErrorCode::kCorruption, "a record of the session table cannot be decoded"};
-}
-
-Result<std::uint64_t> read_counter(const StoreView& state, std::string_view key) {
-  auto record = state.get(Space::kState, key);
-  if (!record.ok()) return record.error();
-  if (!record->has_value()) return std::uint64_t{0};
-  Decoder decoder(**record);
-  const std::uint64_t n = decoder.u64();
-  if (!decoder.finished()) return damaged();
-  return n;
-}
-
-void write_counter(std::string_view key, std::uint64_t n, Batch& batch) {
-  Encoder encoder;
-  encoder.u64(n);
-  batch.put(Space::kState, Bytes(key), std::move(encoder).take());
 }
 
 SessionLookup answered(ReplyCode code, LogIndex index) {
@@ -106,10 +92,14 @@ Status note_forgotten(const StoreView& state, std::uint64_t client, bool alone, 
 
 /// Forgets clients, idle longest first, until `surplus` are gone.
 Status forget_idle(const StoreView& state, std::uint64_t surplus, bool note, Batch& batch) {
+  // The store keeps erased keys for a while, and a scan from the beginning would step over each of them.
+  auto oldest = read_counter(state, kOldestKey);
+  if (!oldest.ok()) return oldest.error();
   std::uint64_t left = surplus;
   std::vector<std::uint64_t> forgotten;
-  const Status status =
-      state.scan(Space::kState, kUsePrefix, kUseEnd, [&](std::string_view key, std::string_view) {
+  const Status status = state.scan(
+      Space::kState, use_key(LogIndex(*oldest), 0), kUseEnd, [&](std::string_view key, std::string_view) {
+        *oldest = parse_big_endian_key(key.substr(kUsePrefix.size(), 8));
         const std::uint64_t client = parse_big_endian_key(key.substr(kUsePrefix.size() + 8));
         batch.erase(Space::kState, Bytes(key));
         batch.erase(Space::kState, row_key(client));
@@ -117,6 +107,7 @@ Status forget_idle(const StoreView& state, std::uint64_t surplus, bool note, Bat
         return --left > 0;
       });
   if (!status.ok()) return status;
+  if (note) write_counter(kOldestKey, *oldest, batch);
   for (const std::uint64_t client : forgotten) {
     if (Status noted = note_forgotten(state, client, forgotten.size() == 1, batch); !noted.ok()) return noted;
   }

@@ -6,6 +6,7 @@
 //   "sc" client (8, big endian)               u64 sequence, u64 index of last use, bytes reply
 //   "su" index (8) client (8)                 empty; the clients in order of their last use
 //   "sn"                                      u64 number of clients in the table
+//   "so"                                      u64 index: no client in the table was last used before it
 //   "se"                                      u64 number of clients that were ever forgotten
 //   "sf" last client (8)                      u64 first client: all from first to last were forgotten
 //

@@ -3,6 +3,7 @@
 #include "node/kv/answer_limit.h"
 #include "node/kv/codec.h"
 #include "node/kv/sessions.h"
+#include "node/kv/tombstones.h"
 
 #include <fmt/format.h>
 
@@ -68,6 +69,24 @@ class Transaction {
   /// What the steps wrote, in key order.
   void write_to(Batch& batch) const {
     for (const auto& [key, record] : written_) batch.put(Space::kState, data_key(key), encode_record(record));
+  }
+
+  /// Makes room for the tombstones that the steps wrote.
+  Status end_old_tombstones(std::uint64_t tombstones_max, Batch& batch) const {
+    std::vector<Bytes> deleted;
+    for (const auto& [key, record] : written_) {
+      if (std::holds_alternative<std::monostate>(record.value)) deleted.push_back(key);
+    }
+    const auto old = remember_deletions(state_, LogIndex(version_.value()), deleted, tombstones_max, batch);
+    if (!old.ok()) return old.error();
+    for (const Deletion& deletion : *old) {
+      const auto record = read(deletion.key);
+      if (!record.ok()) return record.error();
+      // With another version, the key was written again since.
+      if (record->version.value() == deletion.index.value())
+        batch.erase(Space::kState, data_key(deletion.key));
+    }
+    return {};
   }
 
  private:
@@ -218,6 +237,10 @@ class KvStateMachine : public StateMachine {
     const bool takes_effect =
         reply->code == ReplyCode::kCommitted || (reply->code == ReplyCode::kAborted && !options_.rolls_back);
     if (takes_effect) transaction.write_to(applied.batch);
+    if (takes_effect && options_.tombstones_max > 0 && ends_tombstones(bytes)) {
+      const Status status = transaction.end_old_tombstones(options_.tombstones_max, applied.batch);
+      if (!status.ok()) return status.error();
+    }
     if (in_session && reply->code != ReplyCode::kInvalid) {
       const Status status = remember_reply(state, index, *command->session, lookup, applied.reply,
                                            {options_.sessions_max, notes_forgotten}, applied.batch);

@@ -82,7 +82,8 @@ class Core : public Protocol, public kv::Viewable {
   void take(const ClientRequest& request);
 
   const Setup setup_;
-  const std::unique_ptr<StateMachine> machine_ = kv::make_kv_state_machine();
+  /// A prepared batch is written later, so it must touch only the keys that it has locked.
+  const std::unique_ptr<StateMachine> machine_ = kv::make_kv_state_machine({.tombstones_max = 0});
   LogIndex count_;  ///< of the commands that were run: the versions of values
   std::uint64_t last_number_ = 0;
   std::uint64_t refused_ = 0;

@@ -4,6 +4,7 @@
 #include "node/store.h"
 
 #include <map>
+#include <set>
 
 namespace ordeal::kv {
 
@@ -16,7 +17,11 @@ class MapStore : public StoreView {
 
   Status scan(Space /*space*/, std::string_view first, std::string_view last,
               const std::function<bool(std::string_view, std::string_view)>& visit) const override {
-    for (auto it = content.lower_bound(first); it != content.end(); ++it) {
+    const auto found = content.lower_bound(first);
+    for (auto it = erased.lower_bound(first);
+         it != erased.end() && found != content.end() && *it < found->first; ++it)
+      ++erased_in_scans;
+    for (auto it = found; it != content.end(); ++it) {
       if (!last.empty() && it->first >= last) break;
       if (!visit(it->first, it->second)) break;
     }
@@ -29,6 +34,7 @@ class MapStore : public StoreView {
         content[change.key] = change.value;
       } else if (change.kind == Batch::Kind::kDelete) {
         content.erase(change.key);
+        erased.insert(change.key);
       } else {
         content.erase(content.lower_bound(change.key), content.lower_bound(change.value));
       }
@@ -36,6 +42,9 @@ class MapStore : public StoreView {
   }
 
   std::map<Bytes, Bytes, std::less<>> content;
+  std::set<Bytes, std::less<>> erased;
+  /// How many erased keys the scans have passed before their first result.
+  mutable std::uint64_t erased_in_scans = 0;
 };
 
 }  // namespace ordeal::kv

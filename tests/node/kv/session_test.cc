@@ -100,8 +100,8 @@ TEST(KvSessions, TableStaysBounded) {
   Replica replica({.sessions_max = 8});
   for (std::uint64_t client = 1; client <= 100; ++client)
     replica.apply({SessionStamp{client, 1}, {put("x", "1")}});
-  // The key, two records for each client, two counters, one range of those that were forgotten.
-  EXPECT_EQ(replica.store.content.size(), 1U + 2 * 8 + 2 + 1);
+  // The key, two records for each client, three counters, one range of those that were forgotten.
+  EXPECT_EQ(replica.store.content.size(), 1U + 2 * 8 + 3 + 1);
 }
 
 // 1. A client's first command is applied, and its answer is lost. 2. So many others come that it is
@@ -132,7 +132,7 @@ TEST(KvSessions, ForgottenClientsAreKnownInWhateverOrderTheyCame) {
             << "seed " << seed << ", client " << clients[earlier] << " after " << i;
     }
     // All but the last are forgotten: at most two ranges, cut by it into three.
-    EXPECT_LE(replica.store.content.size(), 1U + 2 + 2 + 3) << "seed " << seed;
+    EXPECT_LE(replica.store.content.size(), 1U + 2 + 3 + 3) << "seed " << seed;
   }
 }
 
@@ -148,6 +148,13 @@ TEST(KvSessions, CommandOfTheFirstVersionIsAppliedAsItWas) {
   EXPECT_EQ(list_length(replica), 3U);
   // The key, two records of a client, two counters.
   EXPECT_EQ(replica.store.content.size(), 1U + 2 + 2);
+}
+
+/// RocksDB steps over each erased key, so the cost of a write would grow with the sessions that are gone.
+TEST(KvSessions, AreForgottenWithoutAScanOverEarlierOnes) {
+  Replica replica({.sessions_max = 4});
+  for (std::uint64_t client = 1; client <= 200; ++client) replica.apply(append_in(client, 1));
+  EXPECT_LE(replica.store.erased_in_scans, 200U * 3);
 }
 
 }  // namespace
