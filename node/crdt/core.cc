@@ -30,6 +30,9 @@ Core::Core(CrdtConfig config, PlantSet plants, const StoreView& store, Recovered
       life_(rng.next()),
       // PLANT C1: the same name in every life.
       self_(make_actor(config_.self, plants.has(Bug::kC1) ? 0 : life_)),
+      removed_(std::move(recovered.removed)),
+      began_empty_(recovered.has.empty() && !config_.damaged),
+      recovering_(config_.damaged),
       has_(std::move(recovered.has)),
       frontier_(has_),
       // PLANT C8: what the last life had given or seen is forgotten.
@@ -43,7 +46,7 @@ Core::Core(CrdtConfig config, PlantSet plants, const StoreView& store, Recovered
       next_push_(now.monotonic) {
   lives_.insert(self_);
   for (const NodeId node : config_.nodes) {
-    if (node != config_.self) others_.push_back(node);
+    if (node != config_.self && !is_removed(node) && !is_removed(config_.self)) others_.push_back(node);
   }
   for (const Plant& plant : plants_.active())
     first_events_.push_back({"plant-active", fmt::format("PLANTED BUG {}: {}", plant.id, plant.text)});
@@ -132,6 +135,8 @@ bool Core::worked(const Status& status) {
 void Core::take(const PeerMessage& input) {
   if (failed_) return;
   const auto message = decode_message(input.payload);
+  if (is_removed(config_.self)) return;
+  if (message && is_removed(input.from)) return answer_removed(input.from, *message);
   if (!message || std::ranges::find(others_, input.from) == others_.end())
     return event("message-dropped",
                  fmt::format("received a malformed message from {}", node_name(input.from)));
@@ -163,9 +168,11 @@ void Core::serve_requests() {
 
 bool Core::serve(Request& request) {
   const bool behind = !has_.covers(request.seen);
-  if (failed_ || (behind && request.until <= now_.monotonic)) {
+  // What a removed node took would reach nobody.
+  const bool is_out = failed_ || is_removed(config_.self);
+  if (is_out || (behind && request.until <= now_.monotonic)) {
     out_.refusals.push_back(
-        {request.id, failed_ ? RefusalCode::kNoLeader : RefusalCode::kBehind, kNoNode, {}});
+        {request.id, is_out ? RefusalCode::kNoLeader : RefusalCode::kBehind, kNoNode, {}});
     return true;
   }
   if (behind) {
@@ -198,7 +205,7 @@ void Core::answer(RequestId id, kv::Reply reply, Ticket after) {
 // --- What it says of itself -------------------------------------------------------------------------------
 
 std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
-  kv::StateView shown{.role = "replica"};
+  kv::StateView shown{.role = recovering_ ? "recovering" : "replica"};
   shown.legend =
       "Each replica accepts updates by itself, and passes them on later. Its version vector counts the "
       "updates that it has from n1, n2 and so on. An update waits until those that it depends on have come.";
@@ -214,7 +221,10 @@ std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
 
 ProtocolStatus Core::status() const {
   ProtocolStatus status;
-  status.serving = !failed_;
+  status.serving = !failed_ && !is_removed(config_.self);
+  status.recovering = recovering_;
+  if (recovering_) status.advice = "This node has lost its data, and copies the state from its peers.";
+  if (is_removed(config_.self)) status.advice = "This node was removed for good. Stop it.";
   status.figures = {
       {"updates", has_.sum()}, {"updates-waiting", early_.size()}, {"actors", has_.counts().size()}};
   status.digest = census_.digest ^ has_.mark();

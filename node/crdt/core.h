@@ -6,6 +6,7 @@
 //   sync.cc      what nodes tell each other of what they have, and what is sent again or forgotten then
 //   transfer.cc  the whole state, for a node that lacks what nobody keeps
 //   escrow.cc    bounded counters
+//   members.cc   nodes that have lost their data, and nodes that are removed for good
 
 #include "node/crdt/clock.h"
 #include "node/crdt/crdt.h"
@@ -24,7 +25,7 @@
 
 namespace ordeal::crdt {
 
-class Core final : public Protocol, public kv::Viewable {
+class Core final : public Protocol, public MembershipControl, public kv::Viewable {
  public:
   /// What the store holds.
   struct Recovered {
@@ -33,6 +34,7 @@ class Core final : public Protocol, public kv::Viewable {
     Census census;
     UpdateLog log;
     std::set<Actor> lives;
+    std::vector<NodeId> removed;
   };
 
   Core(CrdtConfig config, PlantSet plants, const StoreView& store, Recovered recovered, Now now, Rng& rng);
@@ -40,6 +42,9 @@ class Core final : public Protocol, public kv::Viewable {
   Output step(Now now, Rng& rng, std::span<const Input> inputs) override;
   [[nodiscard]] ProtocolStatus status() const override;
   [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override;
+  MembershipControl* membership() override { return this; }
+  /// Removes the nodes that `voters` leaves out, for good. Any node takes this, and tells the others.
+  Result<Output> change(Now now, Rng& rng, std::vector<NodeId> voters, std::vector<NodeId> learners) override;
   [[nodiscard]] Inspection inspect() const { return {config_.self, has_.sum(), has_.mark(), census_.digest}; }
 
  private:
@@ -63,7 +68,8 @@ class Core final : public Protocol, public kv::Viewable {
     VersionVector owed;
     std::uint64_t mismatches = 0;  ///< digests in a row with the same updates as here and another state
     bool needs_state = false;
-    VersionVector pinned;  ///< of the state that it was sent: later updates are kept for it
+    std::vector<NodeId> removed;  ///< by its last digest
+    VersionVector pinned;         ///< of the state that it was sent: later updates are kept for it
     MonotonicTime pinned_until;
   };
   /// The state on its way to a node.
@@ -142,12 +148,22 @@ class Core final : public Protocol, public kv::Viewable {
   void take(const RightsWanted& message, NodeId from);
   void remember_life();
 
+  // members.cc
+  void remove_nodes(const std::vector<NodeId>& nodes);
+  void answer_removed(NodeId from, const Message& message);
+  [[nodiscard]] bool is_removed(NodeId node) const;
+  void notice_loss(const Digest& message);
+  void notice_repair();
+
   const CrdtConfig config_;
   const PlantSet plants_;
   const StoreView& store_;
   const std::uint64_t life_;
   const Actor self_;
   std::vector<NodeId> others_;
+  std::vector<NodeId> removed_;  ///< sorted; only grows
+  bool began_empty_;             ///< and does not know yet whether it has lost something
+  bool recovering_;
 
   VersionVector has_;  ///< updates in the state; only grows
   /// Who has these has all of `has_`, since updates take effect in causal order. Tokens and dependencies name

@@ -1,6 +1,7 @@
 #include "node/crdt/crdt.h"
 
 #include "node/crdt/core.h"
+#include "node/node_list.h"
 
 #include <fmt/format.h>
 
@@ -29,8 +30,8 @@ Status check(const CrdtConfig& config) {
 
 Result<Core::Recovered> recover(const StoreView& store) {
   const Error strange{ErrorCode::kCorruption,
-                      "the data is damaged or belongs to another protocol. Start the node with an empty "
-                      "directory, and it will copy the state from its peers"};
+                      "the data is damaged or belongs to another protocol. Check --protocol and --data. If "
+                      "both are right, start the node with an empty data folder, and its peers repair it"};
   VersionVector has;
   bool sound = true;
   const Status scanned = store.scan(Space::kLog, "v", "w", [&](std::string_view key, std::string_view count) {
@@ -57,10 +58,18 @@ Result<Core::Recovered> recover(const StoreView& store) {
     return sound;
   });
   if (!listed.ok()) return listed.error();
+  const auto stored_removed = store.get(Space::kLog, kRemovedKey);
+  if (!stored_removed.ok()) return stored_removed.error();
+  std::vector<NodeId> removed;
+  if (stored_removed->has_value()) {
+    Decoder in(**stored_removed);
+    removed = node_list::decode_nodes(in);
+    sound = sound && in.finished();
+  }
   if (!sound || (!has.empty() && !meta->has_value())) return strange;
   auto log = UpdateLog::open(store, has);
   if (!log.ok()) return log.error();
-  return Core::Recovered{std::move(has), last, census, *std::move(log), std::move(lives)};
+  return Core::Recovered{std::move(has), last, census, *std::move(log), std::move(lives), std::move(removed)};
 }
 
 }  // namespace

@@ -26,7 +26,8 @@ namespace ordeal::crdt {
 
 struct CrdtConfig {
   NodeId self;
-  std::vector<NodeId> nodes;  ///< all; the same on each node, for ever
+  std::vector<NodeId> nodes;  ///< all, the same on each node; those that were removed are passed over
+  bool damaged = false;       ///< the host has moved damaged data aside
 
   bool last_writer_wins = true;  ///< false: registers keep what was written at the same time side by side
   Duration heartbeat = milliseconds(100);  ///< how often a node says what it has

@@ -1,6 +1,7 @@
 #include "node/crdt/message.h"
 
 #include "common/fields.h"
+#include "node/node_list.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -68,6 +69,8 @@ Bytes encode(const Message& message) {
   Encoder out;
   out.u8(static_cast<std::uint8_t>(kFirstKind + message.index()));
   std::visit([&out](const auto& body) { Codec::put(out, body); }, message);
+  const auto* digest = std::get_if<Digest>(&message);
+  if (digest != nullptr && !digest->removed.empty()) node_list::encode_nodes(out, digest->removed);
   return std::move(out).take();
 }
 
@@ -83,6 +86,8 @@ std::optional<Message> decode_message(std::string_view payload) {
   Decoder in(payload);
   Message message;
   Codec::get_alternative(in, static_cast<std::uint8_t>(in.u8() - kFirstKind), message);
+  auto* digest = std::get_if<Digest>(&message);
+  if (digest != nullptr && !in.at_end()) digest->removed = node_list::decode_nodes(in);
   return in.finished() ? std::optional(std::move(message)) : std::nullopt;
 }
 

@@ -35,9 +35,10 @@ struct Digest {
   /// restart adds an actor, and few of them still write. 0: nothing is left out.
   std::uint64_t since = 0;
   VersionVector has;
-  std::uint64_t state = 0;         ///< the hash of all records
-  std::uint64_t heard_life = 0;    ///< acknowledges the receiver's last digest: its `life`
-  std::uint64_t heard_number = 0;  ///< and its `number`
+  std::uint64_t state = 0;           ///< the hash of all records
+  std::uint64_t heard_life = 0;      ///< acknowledges the receiver's last digest: its `life`
+  std::uint64_t heard_number = 0;    ///< and its `number`
+  std::vector<NodeId> removed = {};  ///< for good, sorted; takes no bytes if there are none
 };
 /// Updates of one actor follow each other.
 struct Deltas {

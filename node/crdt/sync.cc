@@ -33,6 +33,7 @@ void Core::say_what_is_here() {
   digest.life = life_;
   digest.number = ++digests_sent_;
   digest.state = census_.digest;
+  digest.removed = removed_;
   for (const NodeId node : others_) {
     Peer& peer = peers_[node];
     if (node == others_.front() || digest.since != peer.acked) digest.has = raised_since(peer.acked);
@@ -56,6 +57,9 @@ VersionVector Core::raised_since(std::uint64_t digest) const {
 }
 
 void Core::take(const Digest& message, NodeId from) {
+  remove_nodes(message.removed);
+  if (is_removed(config_.self) || is_removed(from)) return;
+  notice_loss(message);
   Peer& peer = peers_[from];
   const bool same_life = message.life == peer.life;
   if (same_life && message.number <= peer.number) return;
@@ -67,6 +71,9 @@ void Core::take(const Digest& message, NodeId from) {
   } else {
     peer.has = peer.settling = message.has;  // It may have lost its disk.
   }
+  // Until now it may have taken updates of a removed node that are older than a deletion.
+  if (peer.removed != message.removed) peer.settling = peer.has;
+  peer.removed = message.removed;
   peer.life = message.life;
   peer.number = message.number;
   compare_states(from, peer, message.state);
@@ -136,9 +143,12 @@ void Core::send_updates(NodeId to, const std::vector<Dot>& after) {
 void Core::forget() {
   if (digests_sent_ % kForgetEvery != 0) return;
   for (auto& [node, peer] : peers_) {
+    if (peer.removed != removed_) continue;
     // Under load its latest digest may always be ahead of this node, so an older one is waited for.
     if (has_.covers(peer.has)) peer.settling = peer.has;
-    if (has_.covers(peer.settling)) peer.settled = std::exchange(peer.settling, peer.has);
+    if (!has_.covers(peer.settling)) continue;
+    peer.settled = std::exchange(peer.settling, peer.has);
+    if (peer.number > 0) notice_repair();
   }
   forget_updates();
   forget_deletions();

@@ -7,6 +7,7 @@
 //   "l" actor count     an update (message.h, Delta)
 //   "t" actor count step   u32 step, and the key: where a tombstone is
 //   "o" actor           nothing: that actor was a life of this node, on this disk
+//   "r"                 the nodes that were removed for good (node/node_list.h)
 //
 // Actors, counts and steps are 8 bytes, big-endian.
 
@@ -20,6 +21,7 @@
 namespace ordeal::crdt {
 
 inline constexpr std::string_view kMetaKey = "m";
+inline constexpr std::string_view kRemovedKey = "r";
 inline constexpr std::uint8_t kStoreFormat = 2;
 
 [[nodiscard]] Bytes log_key(char space, Actor actor);

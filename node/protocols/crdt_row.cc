@@ -44,6 +44,7 @@ crdt::CrdtConfig crdt_config(const CoreConfig& core) {
   crdt::CrdtConfig config;
   config.self = core.self;
   config.nodes = core.voters;
+  config.damaged = core.damaged;
   config.last_writer_wins = settings.text("registers") == "last-writer";
   config.heartbeat = settings.duration("heartbeat");
   config.push_interval = settings.duration("push-interval");
@@ -109,7 +110,7 @@ const ProtocolRow& crdt_row() {
       .promise = "causal consistency and eventual convergence; every reachable node serves requests",
       .workload = "causal-register",
       .model = "causal-convergence",
-      .powers = {.merges = true, .sessions = false},
+      .powers = {.merges = true, .sessions = false, .repairs = true},
       .settings = kCrdtSettings,
       .plants = crdt::all_plants(),
       .coverage = kCrdtCoverage,

@@ -40,7 +40,8 @@ TEST(Protocols, RunWithTheirUsualSettings) {
     const auto core = row->make(single_node(), nothing, LogIndex(), Now{}, rng);
     ASSERT_TRUE(core.ok()) << row->name << ": " << core.error().message;
     EXPECT_EQ((*core)->leadership() != nullptr, row->powers.transfer) << row->name;
-    EXPECT_EQ((*core)->membership() != nullptr, row->powers.members) << row->name;
+    // Nodes that merge can only be removed for good, which no plan asks for.
+    EXPECT_EQ((*core)->membership() != nullptr, row->powers.members || row->powers.merges) << row->name;
     EXPECT_GT(row->endurance(single_node()).patience, Duration()) << row->name;
     EXPECT_FALSE(row->read_message("no message").has_value()) << row->name;
   }
