@@ -10,7 +10,6 @@
 namespace ordeal {
 namespace {
 
-constexpr std::string_view kIdentityKey = "i";
 /// Rounds of inquiries for which an answer counts. Peers that were emptied and repaired one after the other
 /// must not add up to a first start.
 constexpr std::uint64_t kAnswerRounds = 10;

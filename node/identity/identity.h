@@ -17,6 +17,8 @@
 
 namespace ordeal {
 
+inline constexpr std::string_view kIdentityKey = "i";
+
 struct IdentityConfig {
   NodeId self;
   std::vector<NodeId> voters;  ///< of a new cluster; the lowest one founds it

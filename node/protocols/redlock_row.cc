@@ -34,12 +34,13 @@ redlock::ServerConfig redlock_config(const CoreConfig& core) {
   config.wall_clock = settings.text("expiry-clock") == "wall";
   config.restart_delay = settings.duration("restart-delay");
   config.plants = core.plants;
+  config.identity = {.self = core.self, .voters = core.peers, .peers = core.peers, .damaged = core.damaged};
   return config;
 }
 
 Result<std::unique_ptr<Protocol>> make_redlock_core(const CoreConfig& core, const StoreView& store,
-                                                    LogIndex /*applied*/, Now now, Rng& /*rng*/) {
-  return redlock::make_server(redlock_config(core), store, now);
+                                                    LogIndex /*applied*/, Now now, Rng& rng) {
+  return redlock::make_server(redlock_config(core), store, now, rng);
 }
 
 Endurance endurance_of_redlock(const CoreConfig& core) {
@@ -50,7 +51,7 @@ Endurance endurance_of_redlock(const CoreConfig& core) {
           .wall_clock = config.wall_clock};
 }
 
-/// The servers send each other nothing.
+/// The servers have no messages of their own.
 std::optional<MessageWords> read_redlock_message(std::string_view /*payload*/) {
   return std::nullopt;
 }
@@ -73,6 +74,7 @@ const ProtocolRow& redlock_row() {
       .make = make_redlock_core,
       .endurance = endurance_of_redlock,
       .read_message = read_redlock_message,
+      .refound = redlock::refound,
   };
   return row;
 }

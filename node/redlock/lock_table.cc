@@ -12,10 +12,18 @@ namespace {
 
 constexpr const char* kLockPrefix = "l";
 constexpr const char* kLockPrefixEnd = "m";
+constexpr const char* kFloorKey = "floor";
+/// A few locks that are taken again and again keep their own counters.
+constexpr std::size_t kFreeLocksMax = 64;
+/// A lock that a client has advanced beyond this is kept, or it would use up the counters of all others.
+constexpr std::int64_t kFloorMax = std::numeric_limits<std::int64_t>::max() / 2;
 
 }  // namespace
 
 Status LockTable::load(const StoreView& store) {
+  const auto floor = store.get(Space::kLog, kFloorKey);
+  if (!floor.ok()) return floor.error();
+  if (floor->has_value()) floor_ = Decoder(**floor).i64();
   bool sound = true;
   Status status = store.scan(Space::kLog, kLockPrefix, kLockPrefixEnd,
                              [&](std::string_view key, std::string_view record) {
@@ -35,13 +43,15 @@ Status LockTable::load(const StoreView& store) {
 }
 
 kv::StepResult LockTable::apply(const kv::Step& step, Now now, Batch& batch, std::vector<Event>& events) {
-  Entry& lock = locks_[step.key];
+  const auto [place, is_new] = locks_.try_emplace(step.key);
+  Entry& lock = place->second;
+  if (is_new) lock.counter = floor_;
   if (has_expired(lock, now)) {
     events.push_back({"lock-expired", "a lock expired before its owner released it"});
     lock.owner.clear();
   }
   if (!change(lock, step, now)) {
-    if (lock.counter == 0) locks_.erase(step.key);  // Asking about a lock does not make one.
+    if (is_new) locks_.erase(place);  // Asking about a lock does not make one.
     return {};
   }
   Encoder record;
@@ -51,6 +61,24 @@ kv::StepResult LockTable::apply(const kv::Step& step, Now now, Batch& batch, std
   record.i64(lock.counter);
   batch.put(Space::kLog, kLockPrefix + step.key, std::move(record).take());
   return {true, fmt::to_string(lock.counter), Version()};
+}
+
+bool LockTable::is_crowded() const {
+  return locks_.size() > kFreeLocksMax;
+}
+
+void LockTable::forget_free(Now now, Batch& batch) {
+  const std::size_t forgotten = std::erase_if(locks_, [&](const auto& named) {
+    const auto& [name, lock] = named;
+    if ((!lock.owner.empty() && !has_expired(lock, now)) || lock.counter > kFloorMax) return false;
+    floor_ = std::max(floor_, lock.counter);
+    batch.erase(Space::kLog, kLockPrefix + name);
+    return true;
+  });
+  if (forgotten == 0) return;
+  Encoder floor;
+  floor.i64(floor_);
+  batch.put(Space::kLog, kFloorKey, std::move(floor).take());
 }
 
 bool LockTable::change(Entry& lock, const kv::Step& step, Now now) const {

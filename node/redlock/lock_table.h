@@ -3,6 +3,7 @@
 // every change is also returned as a record for Space::kLog:
 //
 //   'l' name    bytes owner (empty: free), i64 ttl, i64 expiry by the wall clock, i64 counter
+//   "floor"     i64: the highest counter of a lock that was forgotten. New locks count on from there.
 
 #include "common/kv_api.h"
 #include "common/time.h"
@@ -33,6 +34,11 @@ class LockTable {
   /// kv::find_fault took it.
   [[nodiscard]] kv::StepResult apply(const kv::Step& step, Now now, Batch& batch, std::vector<Event>& events);
 
+  /// Whether the table is large enough for forget_free to be worth its time.
+  [[nodiscard]] bool is_crowded() const;
+  /// Forgets the locks that nobody holds, and adds that to `batch`.
+  void forget_free(Now now, Batch& batch);
+
   [[nodiscard]] std::size_t size() const { return locks_.size(); }
   /// The locks that have an owner.
   [[nodiscard]] std::vector<kv::StateView::Timer> view(Now now) const;
@@ -51,6 +57,7 @@ class LockTable {
   TableRules rules_;
   MonotonicTime start_;
   std::map<Bytes, Entry> locks_;
+  std::int64_t floor_ = 0;  ///< only grows
 };
 
 }  // namespace ordeal::redlock

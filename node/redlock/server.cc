@@ -18,26 +18,40 @@ namespace {
 
 constexpr std::string_view kCountKey = "count";  // of commands that changed the store: the versions of values
 constexpr Duration kIdle = seconds(10);          // Locks expire when they are asked for, so nothing is due.
+constexpr Duration kSweepPeriod = seconds(1);
+constexpr const char* kLostAdvice =
+    "This server has lost its grants, its tokens and its copy of the resource, and no peer can restore them. "
+    "It serves nothing. See docs/guides/store.md.";
 
 class Server : public Protocol, public kv::Viewable {
  public:
-  Server(ServerConfig config, LockTable table, const StoreView& store, LogIndex count)
-      : config_(std::move(config)), table_(std::move(table)), store_(store), count_(count) {}
+  Server(ServerConfig config, Identity identity, LockTable table, const StoreView& store, LogIndex count)
+      : config_(std::move(config)),
+        identity_(std::move(identity)),
+        table_(std::move(table)),
+        store_(store),
+        count_(count) {}
 
   Output step(Now now, Rng& /*rng*/, std::span<const Input> inputs) override {
     Output out;
     for (const Input& input : inputs) {
       if (const auto* request = std::get_if<ClientRequest>(&input)) take(*request, now, out);
+      if (const auto* done = std::get_if<StorageDone>(&input)) durable_ = done->ticket;
+      // Ignored: the servers only ask each other whether they are empty.
+      if (const auto* message = std::get_if<PeerMessage>(&input)) static_cast<void>(identity_.hear(*message));
     }
     // The store shows a batch when the step is over, so the command after a write waits for the next step.
     for (const LogIndex before = count_; !waiting_.empty() && count_ == before; waiting_.pop_front())
       serve_store(waiting_.front(), out);
     out.next_wake = waiting_.empty() ? now.monotonic + kIdle : now.monotonic;
+    sweep(now, out);
+    tend_identity(now, out);
     return out;
   }
 
   [[nodiscard]] std::vector<kv::StateView> view(const kv::ViewRequest& request) const override {
-    kv::StateView shown{.role = "lock server", .timers = table_.view(request.now)};
+    kv::StateView shown{.role = identity_.is_recovering() ? "lost" : "lock server",
+                        .timers = table_.view(request.now)};
     shown.legend =
         "The servers never talk to each other. A client holds a lock while a majority of them have granted "
         "it. Each server lets its grant expire by its own clock.";
@@ -48,14 +62,45 @@ class Server : public Protocol, public kv::Viewable {
 
   [[nodiscard]] ProtocolStatus status() const override {
     ProtocolStatus status;
-    status.serving = true;
+    status.serving = identity_.has_cluster();
+    status.recovering = identity_.is_recovering();
+    status.advice = status.recovering ? kLostAdvice : identity_.advice({}, {}, /*has_leader=*/false);
     status.figures = {{"locks", table_.size()}, {"commands", count_.value()}};
     status.plants = config_.plants;
     return status;
   }
 
+  [[nodiscard]] Standing standing() const override {
+    Standing standing;
+    standing.intact = identity_.is_intact();
+    return standing;
+  }
+
  private:
+  void sweep(Now now, Output& out) {
+    if (!table_.is_crowded()) return;
+    if (now.monotonic >= sweep_at_) {
+      sweep_at_ = now.monotonic + kSweepPeriod;
+      Batch batch;
+      table_.forget_free(now, batch);
+      // No sync is needed. If the batch is lost, the locks and their counters are still there.
+      if (!batch.empty() && config_.durability != Durability::kNone)
+        out.writes.push_back({Ticket(), std::move(batch)});
+    }
+    out.next_wake = std::min(out.next_wake, sweep_at_);
+  }
+
+  /// There is never a leader to invite an empty server, so only a founder enters the cluster.
+  void tend_identity(Now now, Output& out) {
+    static_cast<void>(identity_.enter_cluster());  // Ignored: the clients know the members.
+    Batch batch;
+    identity_.finish(now.monotonic, /*has_leader=*/false, {batch, written_ + 1, durable_}, out);
+    if (!batch.empty()) out.writes.push_back({++written_, std::move(batch)});
+  }
+
   void take(const ClientRequest& request, Now now, Output& out) {
+    if (!identity_.has_cluster())
+      return out.refusals.push_back({request.id, RefusalCode::kNoLeader, kNoNode, {}});
     const auto command = kv::decode_command(request.command);
     const auto locks = [](const kv::Step& step) { return kv::is_lock_step(step.kind); };
     if (!command.ok() || std::ranges::none_of(command->steps, locks)) {
@@ -94,17 +139,32 @@ class Server : public Protocol, public kv::Viewable {
   }
 
   const ServerConfig config_;
+  Identity identity_;
   LockTable table_;
   const StoreView& store_;
   const std::unique_ptr<StateMachine> machine_ = kv::make_kv_state_machine();
   LogIndex count_;
   Ticket written_;
+  Ticket durable_;
+  MonotonicTime sweep_at_;
   std::deque<ClientRequest> waiting_;  ///< for the store
 };
 
+/// Whether the store has anything but the server's identity.
+Result<bool> has_served(const StoreView& store) {
+  bool found = false;
+  const Status status = store.scan(Space::kLog, "", "", [&](std::string_view key, std::string_view) {
+    found = key != kIdentityKey;
+    return !found;
+  });
+  if (!status.ok()) return status.error();
+  return found;
+}
+
 }  // namespace
 
-Result<std::unique_ptr<Protocol>> make_server(const ServerConfig& config, const StoreView& store, Now now) {
+Result<std::unique_ptr<Protocol>> make_server(const ServerConfig& config, const StoreView& store, Now now,
+                                              Rng& rng) {
   for (const std::string& id : config.plants) {
     if (std::ranges::none_of(plants(), [&](const Plant& plant) { return plant.id == id; }))
       return invalid_argument(fmt::format("redlock has no planted bug {}; allowed: {} to {}", id,
@@ -122,7 +182,23 @@ Result<std::unique_ptr<Protocol>> make_server(const ServerConfig& config, const 
   const auto count = store.get(Space::kLog, kCountKey);
   if (!count.ok()) return count.error();
   const LogIndex commands(count->has_value() ? parse_big_endian_key(**count) : 0);
-  return std::unique_ptr<Protocol>(std::make_unique<Server>(config, std::move(table), store, commands));
+  const Result<bool> has_data = has_served(store);
+  if (!has_data.ok()) return has_data.error();
+  IdentityConfig who = config.identity;
+  // The other settings give up the locks at a crash on purpose.
+  if (config.durability != Durability::kSync) who.peers.clear();
+  Result<Identity> identity = Identity::open(std::move(who), store, /*is_new=*/!*has_data, rng);
+  if (!identity.ok()) return identity.error();
+  return std::unique_ptr<Protocol>(
+      std::make_unique<Server>(config, std::move(*identity), std::move(table), store, commands));
+}
+
+Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex /*applied*/, Rng& rng) {
+  const Result<bool> has_data = has_served(store);
+  if (!has_data.ok()) return has_data.error();
+  Refounding result{.batch = {}, .keeps_data = *has_data};
+  static_cast<void>(Identity::found_alone(self, rng, result.batch));  // Ignored: a server has no membership.
+  return result;
 }
 
 }  // namespace ordeal::redlock

@@ -3,6 +3,7 @@
 // a key-value store of this node alone, where clients keep their copies of the protected resource; that
 // store is always synced, whatever the durability of the locks.
 
+#include "node/identity/identity.h"
 #include "node/protocol.h"
 
 #include <cstdint>
@@ -23,10 +24,14 @@ struct ServerConfig {
   bool wall_clock = false;  ///< locks expire by the time of day
   Duration restart_delay;   ///< nothing is granted for so long after the start
   std::vector<std::string> plants;
+  IdentityConfig identity;  ///< a server that syncs its locks serves only with the folder that it began with
 };
 
 /// `store` outlives the server. kInvalidArgument: an unknown planted bug; other errors are the store's.
 [[nodiscard]] Result<std::unique_ptr<Protocol>> make_server(const ServerConfig& config,
-                                                            const StoreView& store, Now now);
+                                                            const StoreView& store, Now now, Rng& rng);
+
+/// As ProtocolRow::refound: the server serves without asking its peers.
+[[nodiscard]] Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex applied, Rng& rng);
 
 }  // namespace ordeal::redlock

@@ -13,7 +13,7 @@ using kv::StepKind;
 class LockServer : public ::testing::Test {
  protected:
   void SetUp() override { restart(); }
-  void restart() { server = make_server(config, store, now).value(); }
+  void restart() { server = make_server(config, store, now, rng).value(); }
   void pass(Duration length) { now = {now.monotonic + length, now.wall + length}; }
 
   Output submit(std::vector<kv::Step> steps) {
@@ -45,6 +45,28 @@ TEST_F(LockServer, KeepsALockForExactlyItsTtl) {
   pass(milliseconds(1));
   EXPECT_FALSE(ask(StepKind::kExtend, "a").ok);
   EXPECT_TRUE(grants("b"));
+}
+
+TEST_F(LockServer, ForgetsFreeLocksAndNeverRepeatsAToken) {
+  const auto token_of = [&](const Bytes& name, const Bytes& ttl_ms) {
+    const Output out = submit({{StepKind::kAcquire, name, "a", ttl_ms}});
+    for (const Write& write : out.writes) store.write(write.batch);
+    const kv::StepResult result = kv::decode_reply(out.forwarded_replies.at(0).reply)->results.at(0);
+    return result.ok ? std::stoll(std::get<Bytes>(result.value)) : 0;
+  };
+  ASSERT_TRUE(ask(StepKind::kAdvance, "9223372036854775807").ok);
+  ASSERT_GT(token_of("held", "60000"), 0);
+  long long last = 0;
+  for (int round = 0; round < 3; ++round) {
+    const long long token = token_of("again", "10");
+    EXPECT_GT(token, std::exchange(last, token));
+    for (int i = 0; i < 100; ++i) ASSERT_GT(token_of(std::to_string(round * 100 + i), "10"), 0);
+    pass(seconds(2));
+    for (const Write& write : server->step(now, rng, {}).writes) store.write(write.batch);
+    EXPECT_EQ(store.space(Space::kLog).size(), 3U) << "the held lock, the advanced one, and the floor";
+    restart();
+  }
+  EXPECT_EQ(token_of("held", "10"), 0);
 }
 
 TEST_F(LockServer, LetsOnlyTheOwnerExtendAndRelease) {
@@ -114,7 +136,7 @@ TEST_F(LockServer, RefusesALockWithoutTtlOrInATransaction) {
 TEST_F(LockServer, DoesNotStartOnADamagedRecord) {
   ASSERT_TRUE(grants("a"));
   store.damage(Space::kLog).begin()->second.pop_back();
-  EXPECT_EQ(make_server(config, store, now).error().code, ErrorCode::kCorruption);
+  EXPECT_EQ(make_server(config, store, now, rng).error().code, ErrorCode::kCorruption);
 }
 
 }  // namespace
