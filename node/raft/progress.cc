@@ -4,11 +4,18 @@
 
 namespace ordeal::raft {
 
+namespace {
+/// Beyond this many abandoned appends, only one is in flight. On a link that reorders, each late refusal
+/// could otherwise begin a probe, and each late acknowledgement end it and send a whole window again.
+constexpr std::uint64_t kAbandonedMax = 1024;
+}  // namespace
+
 bool Progress::may_send(const InflightLimits& limits) const {
   switch (state_) {
     case State::kProbe:
       return !probe_out_;
     case State::kReplicate:
+      if (abandoned_ > kAbandonedMax) return inflight_.empty();
       return inflight_.size() < limits.messages_max && inflight_bytes_ < limits.bytes_max;
     case State::kSnapshot:
       return false;
@@ -53,6 +60,7 @@ bool Progress::refused(LogIndex prev, LogIndex next) {
   state_ = State::kProbe;
   probe_out_ = false;
   next_ = std::max(std::min(prev, next), match_ + 1);
+  abandoned_ += inflight_.size();
   forget_inflight();
   return true;
 }
@@ -64,6 +72,7 @@ bool Progress::keeps_denying(LogIndex prev, MonotonicTime now, Duration patience
 }
 
 void Progress::revive() {
+  abandoned_ = 0;
   probe_out_ = false;
 }
 

@@ -79,6 +79,7 @@ class Progress {
   std::optional<MonotonicTime> denied_since_;  ///< until the next acknowledgement
   std::deque<Inflight> inflight_;
   std::uint64_t inflight_bytes_ = 0;
+  std::uint64_t abandoned_ = 0;  ///< appends that a refusal made vain, since the last answered heartbeat
   std::uint64_t acked_round_ = 0;
   MonotonicTime acked_at_;
   MonotonicTime promised_at_{INT64_MIN / 2};

@@ -100,6 +100,25 @@ TEST(RaftQuorum, EvenClusterNeedsMoreThanHalf) {
 
 constexpr InflightLimits kLimits{2, 1000};
 
+TEST(RaftProgress, LateAnswersDoNotMultiplyTheAppends) {
+  Progress peer(LogIndex{1}, MonotonicTime());
+  const auto fill_window = [&] {
+    std::uint64_t sent = 0;
+    for (; peer.may_send({}); ++sent) peer.sent(peer.next(), 1);
+    return sent;
+  };
+  std::uint64_t sent = 0;
+  for (int i = 0; i < 100; ++i) {
+    peer.accepted(LogIndex{});
+    sent += fill_window();
+    peer.refused(LogIndex{5}, LogIndex{1});
+  }
+  EXPECT_LT(sent, 2000U);
+  peer.revive();
+  peer.accepted(LogIndex{});
+  EXPECT_EQ(fill_window(), InflightLimits().messages_max);
+}
+
 TEST(RaftProgress, ProbesOneMessageAtATime) {
   Progress peer(LogIndex{5}, {});
   EXPECT_TRUE(peer.may_send(kLimits));
