@@ -28,6 +28,8 @@ add_dependencies(host_cluster_test ordeal-node)
 if(ORDEAL_ROCKSDB)
   ordeal_test(host_hostile_test SOURCES hostile_test.cc DEPS ordeal::host ordeal::host_cluster LABEL integration TIMEOUT 300)
   add_dependencies(host_hostile_test ordeal-node)
+  ordeal_add_test(NAME host_repair_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/repair_test.py)
+  set_tests_properties(host_repair_test PROPERTIES ENVIRONMENT ORDEAL_NODE=$<TARGET_FILE:ordeal-node> LABELS integration TIMEOUT 300)
 else()
   target_compile_definitions(ordeal_host_cluster PRIVATE ORDEAL_MEMORY_ONLY)
   # These cases restart a node and expect its data.
