@@ -10,6 +10,9 @@ if(ORDEAL_ROCKSDB)
   ordeal_add_test(NAME docs_real_runs_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py RealRuns)
   set_tests_properties(docs_real_runs_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 300 RUN_SERIAL TRUE)
+  ordeal_add_test(NAME docs_store_guide_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/store_guide_test.py)
+  set_tests_properties(docs_store_guide_test PROPERTIES
+    ENVIRONMENT ORDEAL_NODE=$<TARGET_FILE:ordeal-node> LABELS integration TIMEOUT 300)
   ordeal_add_test(NAME site_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
   set_tests_properties(site_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
