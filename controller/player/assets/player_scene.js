@@ -27,6 +27,7 @@ const percent = (share) => 100 * Math.min(Math.max(share, 0), 1) + "%";
 function lookOf(state, node) {
   const roles = state.roles(node).join();
   if (state.life(node) !== "up") return state.life(node);
+  if (/recovering|lost/.test(roles)) return "recovering";
   return /leader|proposer/.test(roles) ? "leader" : /candidate/.test(roles) ? "candidate" : "plain";
 }
 

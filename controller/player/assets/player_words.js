@@ -60,7 +60,10 @@ const sentenceOf = {
   },
   disk: (event) => writtenKeys(event) && `The disk of ${event.node} now has ${writtenKeys(event)}`,
   unsynced: (event) => writtenKeys(event) && `${event.node} writes ${writtenKeys(event)}, which a crash can still take`,
-  role: (event) => event.before && `${event.node} becomes ${event.value.join(" and ")}`,
+  role: ({ node, value, before }) => {
+    if (value.includes("recovering")) return `${node} has lost its data, and is recovering`;
+    return before && `${node} becomes ${value.join(" and ")}`;
+  },
 };
 
 /** One sentence for all receivers of the same message. */

@@ -270,6 +270,17 @@ class Simulated(Case):
         self.assertEqual([browser.text(f"[data-twin='n4>{node}']") for node in ("n1", "n3")], ["1", "2"])
         self.assertIn("hears twin 2 of n4", browser.text("[data-node=n3]"))
 
+    def test_an_emptied_node_is_shown_as_recovering(self):
+        (folder / "plan.yaml").write_text(
+            "version: 1\nnodes: 3\ntime_limit: 3s\nload: {rate: 10}\nfaults:\n  events:\n"
+            "    - {at: 1s, for: 500ms, fault: disk, shape: delete, target: n2, files: '*'}\n")
+        Run("sim --plan plan.yaml", 0).open()
+        press("Home", "f")
+        steps = (press("ArrowRight") for _ in range(300))
+        shown = next(step for step in steps if step["nodes"]["n2"]["role"] == "recovering")
+        self.assertIn("n2 has lost its data, and is recovering", shown["story"])
+        self.assertEqual(press("End")["nodes"]["n2"]["role"], "follower")
+
     def test_five_nodes_fit_a_small_laptop(self):
         size = {"deviceScaleFactor": 1, "mobile": False}
         browser.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, **size)
