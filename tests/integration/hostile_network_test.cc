@@ -304,6 +304,7 @@ constexpr std::size_t kChecksumPlace = 12;
 Rows bad_peers() {
   const std::string good = hello({"hostile", NodeId(2), NodeId(1)});
   const std::string message = frame(FrameKind::kMessage, rubbish(100));
+  const std::string cut_envelope = frame(FrameKind::kMessage, "\xf0xyz");
   return {
       {"HTTP", http("GET", "/"), 0, "", "the other end is not an Ordeal node (wrong magic bytes)"},
       {"another version", with(good, kVersionPlace, "\x63"), 0, "",
@@ -330,7 +331,8 @@ Rows bad_peers() {
        "the handshake cannot be decoded"},
       {"unknown kind", with(good, kKindPlace, "\x4d"), 0, "", "a frame of unknown kind 77"},
       {"two greetings", good + good, 0, "ORDP", "a second handshake"},
-      {"message that does not decode", good + message, 0, "ORDP",
+      {"message without the cluster's id", good + message, 0, "ORDP", "n2 belongs to another cluster", true},
+      {"message that does not decode", good + cut_envelope, 0, "ORDP",
        "1 malformed messages so far, the last from n2", true},
       {"long message", good + with(message, kLengthPlace, std::string("\x01\x00\x00\x01", 4)), 0, "ORDP",
        "a frame has 16777217 bytes, but the limit is 16777216"},
