@@ -2,9 +2,9 @@ add_subdirectory(duties)
 
 # Everything but RocksDB, so that ThreadSanitizer can run it.
 ordeal_library(host
-  HEADERS addresses.h answers.h core_thread.h http_parser.h http_server.h keys.h metrics.h
+  HEADERS addresses.h answers.h backup.h commands.h core_thread.h http_parser.h http_server.h keys.h metrics.h
           node.h open_storage.h options.h overlay.h peer_frame.h peers.h protocols.h supervisor.h
-  SOURCES addresses.cc answers.cc core_thread.cc http_parser.cc http_server.cc keys.cc
+  SOURCES addresses.cc answers.cc backup.cc commands.cc core_thread.cc http_parser.cc http_server.cc keys.cc
           metrics.cc node.cc options.cc options_yaml.cc overlay.cc peer_frame.cc peers.cc protocols.cc
           supervisor.cc
   DEPS ordeal::common ordeal::node_contract ordeal::kv ordeal::protocols ordeal::duties Boost::headers Threads::Threads
@@ -12,8 +12,8 @@ ordeal_library(host
 
 if(ORDEAL_ROCKSDB)
   ordeal_library(host_rocksdb
-    HEADERS durable_mark.h rocks_database.h rocks_full_disk.h rocks_options.h rocks_plants.h rocks_read_guard.h rocks_storage.h
-    SOURCES durable_mark.cc rocks_database.cc rocks_full_disk.cc rocks_plants.cc rocks_read_guard.cc rocks_storage.cc open_storage_rocksdb.cc
+    HEADERS damaged_files.h durable_mark.h rocks_database.h rocks_full_disk.h rocks_options.h rocks_plants.h rocks_read_guard.h rocks_storage.h
+    SOURCES damaged_files.cc durable_mark.cc rocks_database.cc rocks_full_disk.cc rocks_plants.cc rocks_read_guard.cc rocks_storage.cc open_storage_rocksdb.cc
     DEPS ordeal::host RocksDB::rocksdb-shared
     PRIVATE_DEPS fmt::fmt spdlog::spdlog)
   ordeal_program(ordeal-node SOURCES main.cc DEPS ordeal::host ordeal::host_rocksdb spdlog::spdlog)

@@ -7,6 +7,7 @@
 #include "node/host/metrics.h"
 #include "node/host/peers.h"
 #include "node/host/protocols.h"
+#include "node/protocols/catalog.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -16,11 +17,12 @@
 #include <boost/asio.hpp>
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <iterator>
 #include <map>
-#include <random>
 
 namespace ordeal::host {
 namespace {
@@ -32,6 +34,10 @@ using SystemError = boost::system::error_code;
 constexpr int kStopSteps = 50;
 constexpr std::chrono::milliseconds kStopStep{20};
 constexpr std::chrono::milliseconds kDiskPeriod{100};  // how often the peers may be told of the disk
+
+/// These tell of lost data, or of nodes that disagree.
+constexpr std::array<std::string_view, 4> kAlarmingEvents = {"recovering", "entries-lost", "other-cluster",
+                                                             "diverged"};
 
 // Open files that are not clients': RocksDB's, peers', logs.
 constexpr std::uint64_t kOtherFiles = 700;
@@ -58,11 +64,6 @@ void append(std::vector<T>& from, std::vector<T>& to) {
   from.clear();
 }
 
-int exit_code_of(const Error& error) {
-  if (error.code == ErrorCode::kInvalidArgument) return kExitBadArguments;
-  return error.code == ErrorCode::kCorruption ? kExitStorage : kExitInternal;
-}
-
 class Node : private HttpHandler, private CoreOutlet {
  public:
   Node(const NodeOptions& options)
@@ -72,7 +73,7 @@ class Node : private HttpHandler, private CoreOutlet {
         stop_timer_(io_),
         disk_timer_(io_),
         metrics_(options.plants),
-        rng_(seed()),
+        rng_(fresh_seed()),
         machine_(make_state_machine(options)),
         core_thread_({[this](const Error& error) { fail(error); },
                       [this](Duration sync, std::uint64_t bytes) { metrics_.storage_write(sync, bytes); }}) {}
@@ -84,9 +85,10 @@ class Node : private HttpHandler, private CoreOutlet {
     if (!storage.ok()) return storage.error();
     storage_ = std::move(*storage);
     storage_->start(core_thread_);
-    auto protocol = make_protocol(options_, storage_->view(), storage_->applied_at_open(), os::now(), rng_);
+    auto protocol = make_protocol(options_, *storage_, os::now(), rng_);
     if (!protocol.ok()) return protocol.error();
     protocol_ = std::move(*protocol);
+    recovering_ = protocol_->status().recovering;
     core_.emplace(CoreParts{.self = options_.id,
                             .storage = storage_.get(),
                             .protocol = protocol_.get(),
@@ -119,13 +121,10 @@ class Node : private HttpHandler, private CoreOutlet {
   }
 
   [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+  /// After close(): whether the next start will move the data aside.
+  [[nodiscard]] bool condemn_if_damaged() { return storage_ && storage_->condemn_if_damaged(); }
 
  private:
-  static std::uint64_t seed() {
-    std::random_device device;
-    return static_cast<std::uint64_t>(device()) << 32 | device();
-  }
-
   /// --seed decides only what the core draws in its steps. What it draws when it is made identifies this
   /// start of the process, and must differ even from an earlier start whose data was lost.
   [[nodiscard]] Rng core_rng() const {
@@ -149,6 +148,8 @@ class Node : private HttpHandler, private CoreOutlet {
     peers.self = options_.id;
     peers.peers = options_.peers;
     peers.listen = options_.peer_listen;
+    peers.joins = options_.join;
+    peers.admits_joiners = find_protocol(options_.protocol)->powers.members;
     auto transport = make_peer_transport(io_, std::move(peers), [this](PeerMessage message) {
       messages_.push_back(std::move(message));
       submit_soon();
@@ -170,10 +171,11 @@ class Node : private HttpHandler, private CoreOutlet {
 
   void handle(ClientToken token, Call call) override {
     if (auto* command = std::get_if<KvCall>(&call.what)) return handle_command(token, *command);
-    if (std::holds_alternative<HealthCall>(call.what)) return http_->answer(token, health());
+    if (std::holds_alternative<HealthCall>(call.what)) return ask_health(token);
     if (stopping_) return http_->answer(token, HttpFault{ApiError::kStopping, "the node is stopping"});
     if (std::holds_alternative<StatusCall>(call.what)) return ask_status(token, /*metrics=*/false);
     if (std::holds_alternative<MetricsCall>(call.what)) return ask_status(token, /*metrics=*/true);
+    if (const auto* backup = std::get_if<BackupCall>(&call.what)) return ask_backup(token, *backup);
     if (const auto* leadership = std::get_if<LeadershipCall>(&call.what)) {
       return ask_change(token, [target = leadership->target](Core& core, Now now) {
         return core.transfer_leadership(now, target);
@@ -238,9 +240,12 @@ class Node : private HttpHandler, private CoreOutlet {
     });
   }
 
-  [[nodiscard]] HttpAnswer health() const {
-    if (stopping_) return HttpContent{R"({"ok":false,"reason":"stopping"})", "application/json", 503};
-    return HttpContent{R"({"ok":true})"};
+  /// The core is not asked, so that a busy node answers as quickly as an idle one.
+  void ask_health(ClientToken token) {
+    if (!stopping_ && !recovering_) return http_->answer(token, HttpContent{R"({"ok":true})"});
+    const std::string body =
+        fmt::format(R"({{"ok":false,"reason":"{}"}})", stopping_ ? "stopping" : "recovering");
+    http_->answer(token, HttpContent{body, "application/json", 503});
   }
 
   [[nodiscard]] Gauges gauges(ProtocolStatus status, std::map<std::string, std::uint64_t> events) const {
@@ -264,25 +269,37 @@ class Node : private HttpHandler, private CoreOutlet {
     });
   }
 
+  void ask_backup(ClientToken token, const BackupCall& call) {
+    if (!has_backups(options_))
+      return http_->answer(token, HttpFault{ApiError::kUnsupported, options_.protocol + " has no backups"});
+    const auto reply = [this, token](const Result<BackupPart>& part) {
+      asio::post(io_, [this, token, answer = backup_answer(part)] { http_->answer(token, answer); });
+    };
+    core_thread_.control([call, reply](Core& core, Now now) { core.read_backup(now, call, reply); });
+  }
+
   template <class Change>
   void ask_change(ClientToken token, Change change) {
-    core_thread_.control([this, token, change](Core& core, Now now) {
+    core_thread_.control([this, token, change, peers = peers_->addresses()](Core& core, Now now) {
       const Status status = change(core, now);
       HttpAnswer answer = HttpContent{R"({"accepted":true})"};
-      if (!status.ok()) answer = control_fault(options_, status.error(), core.status());
+      if (!status.ok()) answer = control_fault(peers, status.error(), core.status());
       asio::post(io_, [this, token, answer] { http_->answer(token, answer); });
     });
   }
 
   void change_members(ClientToken token, const Members& members) {
-    for (const auto* nodes : {&members.voters, &members.learners}) {
-      for (const NodeId node : *nodes) {
-        if (options_.peers.contains(node)) continue;
-        return http_->answer(token, HttpFault{ApiError::kBadRequest,
-                                              fmt::format("{} has no --peer at this node", node_name(node))});
+    ask_change(token, [members, peers = peers_->addresses()](Core& core, Now now) -> Status {
+      const ProtocolStatus status = core.status();
+      for (const auto* nodes : {&members.voters, &members.learners}) {
+        for (const NodeId node : *nodes) {
+          // A member that has joined may be down, and then nobody knows its address.
+          if (peers.contains(node) || std::ranges::count(status.peers, node, &PeerStatus::node) > 0) continue;
+          return invalid_argument(
+              fmt::format("{} has no --peer at this node, and has not connected. Start it with --join true",
+                          node_name(node)));
+        }
       }
-    }
-    ask_change(token, [members](Core& core, Now now) {
       return core.change_members(now, members.voters, members.learners);
     });
   }
@@ -323,14 +340,18 @@ class Node : private HttpHandler, private CoreOutlet {
   }
 
   [[nodiscard]] HttpFault refuse(const Refused& refused) const {
-    return refusal_fault(refused, endpoint_of(options_, refused.leader),
+    return refusal_fault(refused, endpoint_of(peers_->addresses(), refused.leader),
                          options_.on_follower == OnFollower::kRedirect);
   }
 
   void happened(const Event& event) override {
     if (event.name == "storage-error") return core_thread_.failed({ErrorCode::kInternal, event.text});
+    if (event.name == "recovering" || event.name == "recovered") recovering_ = event.name == "recovering";
+    if (event.name == "recovered") storage_->retire_damaged();
     ++events_[event.name];
-    if (!event.text.empty()) spdlog::info("{}: {}", event.name, event.text);
+    const auto level =
+        std::ranges::count(kAlarmingEvents, event.name) > 0 ? spdlog::level::warn : spdlog::level::info;
+    if (!event.text.empty()) spdlog::log(level, "{}: {}", event.name, event.text);
   }
 
   // --- The end
@@ -381,29 +402,45 @@ class Node : private HttpHandler, private CoreOutlet {
   bool told_full_ = false;  // what the peers were told last of the disk
   std::optional<Error> failure_;
 
+  std::atomic<bool> recovering_ = false;  // set by the core's thread
   std::mutex mutex_;
   std::vector<Delivery> deliveries_;  // guarded by mutex_
   std::vector<Outgoing> outgoing_;    // guarded by mutex_
   bool deliver_posted_ = false;       // guarded by mutex_
 };
 
+/// The exit code, or none if the node has found damage and must start again.
+std::optional<int> run_until_damaged(const NodeOptions& options, const OpenStorage& open_storage) {
+  Node node(options);
+  const Status opened = node.open(open_storage);
+  const int exit_code = opened.ok() ? node.run() : exit_code_of(opened.error());
+  node.close();
+  if (opened.ok() && !node.failure()) return exit_code;
+  const std::string why = opened.ok() ? node.failure()->message : opened.error().message;
+  if (node.condemn_if_damaged()) {
+    spdlog::warn("data directory {} is damaged: {}. The node starts empty, and its peers repair it",
+                 options.data, why);
+    return std::nullopt;
+  }
+  spdlog::critical("{}{}", opened.ok() ? "stopping because of a storage error: " : "", why);
+  return exit_code;
+}
+
 }  // namespace
+
+int exit_code_of(const Error& error) {
+  if (error.code == ErrorCode::kInvalidArgument) return kExitBadArguments;
+  return error.code == ErrorCode::kCorruption ? kExitStorage : kExitInternal;
+}
 
 int run_node(const NodeOptions& options, const OpenStorage& open_storage) {
   if (const Status status = check_protocol(options); !status.ok()) {
     spdlog::critical(status.error().message);
     return kExitBadArguments;
   }
-  Node node(options);
-  if (const Status status = node.open(open_storage); !status.ok()) {
-    node.close();
-    spdlog::critical(status.error().message);
-    return exit_code_of(status.error());
-  }
-  const int exit_code = node.run();
-  node.close();
-  if (node.failure()) spdlog::critical("stopping because of a storage error: {}", node.failure()->message);
-  return exit_code;
+  std::optional<int> exit_code;
+  while (!exit_code) exit_code = run_until_damaged(options, open_storage);
+  return *exit_code;
 }
 
 }  // namespace ordeal::host

@@ -17,7 +17,7 @@
 
 namespace ordeal::host {
 
-inline constexpr std::uint8_t kPeerVersion = 3;
+inline constexpr std::uint8_t kPeerVersion = 4;
 inline constexpr std::size_t kFrameHeaderSize = 16;
 inline constexpr std::uint32_t kFramePayloadMax = 16U * 1024 * 1024;
 inline constexpr std::uint32_t kHelloPayloadMax = 1024;  ///< while nobody knows who is speaking
@@ -27,7 +27,8 @@ enum class FrameKind : std::uint8_t { kHello = 1, kWelcome = 2, kRefused = 3, kM
 struct Hello {
   std::string cluster;
   NodeId from;
-  NodeId to;  ///< whom the sender believes to have reached
+  NodeId to;                 ///< whom the sender believes to have reached
+  std::string address = {};  ///< of a sender with `--join true`, written as for `--peer`; else empty
 
   friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <random>
 
 namespace ordeal::host {
 namespace {
@@ -33,6 +34,7 @@ CoreConfig core_config(const NodeOptions& options) {
   CoreConfig config;
   config.self = options.id;
   config.voters = options.voters;
+  for (const auto& [node, address] : options.peers) config.peers.push_back(node);
   config.forward = options.on_follower == OnFollower::kForward;
   config.request_timeout = options.request_timeout;
   config.settings = options.core;
@@ -84,6 +86,11 @@ Status try_core(const NodeOptions& options, const ProtocolRow& row) {
 
 }  // namespace
 
+std::uint64_t fresh_seed() {
+  std::random_device device;
+  return static_cast<std::uint64_t>(device()) << 32 | device();
+}
+
 Status check_protocol(const NodeOptions& options) {
   const ProtocolRow* row = find_protocol(options.protocol);
   if (row == nullptr)
@@ -97,9 +104,15 @@ Status check_protocol(const NodeOptions& options) {
   return try_core(options, *row);
 }
 
-Result<std::unique_ptr<Protocol>> make_protocol(const NodeOptions& options, const StoreView& store,
-                                                LogIndex applied, Now now, Rng& rng) {
-  return make_core_or_twins(row_of(options), core_config(options), store, applied, now, rng);
+Result<std::unique_ptr<Protocol>> make_protocol(const NodeOptions& options, const Storage& storage, Now now,
+                                                Rng& rng) {
+  CoreConfig config = core_config(options);
+  config.damaged = storage.replaces_damaged();
+  return make_core_or_twins(row_of(options), config, storage.view(), storage.applied_at_open(), now, rng);
+}
+
+bool has_backups(const NodeOptions& options) {
+  return row_of(options).powers.log && row_of(options).refound != nullptr;
 }
 
 std::unique_ptr<StateMachine> make_state_machine(const NodeOptions& options) {

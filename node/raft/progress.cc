@@ -4,11 +4,18 @@
 
 namespace ordeal::raft {
 
+namespace {
+/// Beyond this many abandoned appends, only one is in flight. On a link that reorders, each late refusal
+/// could otherwise begin a probe, and each late acknowledgement end it and send a whole window again.
+constexpr std::uint64_t kAbandonedMax = 1024;
+}  // namespace
+
 bool Progress::may_send(const InflightLimits& limits) const {
   switch (state_) {
     case State::kProbe:
       return !probe_out_;
     case State::kReplicate:
+      if (abandoned_ > kAbandonedMax) return inflight_.empty();
       return inflight_.size() < limits.messages_max && inflight_bytes_ < limits.bytes_max;
     case State::kSnapshot:
       return false;
@@ -30,6 +37,7 @@ void Progress::sent(LogIndex last, std::uint64_t bytes) {
 
 bool Progress::accepted(LogIndex index) {
   const bool news = index > match_;
+  denied_since_.reset();
   match_ = std::max(match_, index);
   next_ = std::max(next_, match_ + 1);
   while (!inflight_.empty() && inflight_.front().last <= index) {
@@ -52,11 +60,19 @@ bool Progress::refused(LogIndex prev, LogIndex next) {
   state_ = State::kProbe;
   probe_out_ = false;
   next_ = std::max(std::min(prev, next), match_ + 1);
+  abandoned_ += inflight_.size();
   forget_inflight();
   return true;
 }
 
+bool Progress::keeps_denying(LogIndex prev, MonotonicTime now, Duration patience) {
+  if (prev != match_) return false;
+  if (!denied_since_) denied_since_ = now;
+  return now - *denied_since_ >= patience;
+}
+
 void Progress::revive() {
+  abandoned_ = 0;
   probe_out_ = false;
 }
 
