@@ -236,6 +236,14 @@ class AsKubectl(Fixture):
         self.cluster["server"] = f"127.0.0.1:{self.api.port}"
         self.assert_reached(self.ask(), "anonymous")
 
+    def test_a_server_with_the_scheme_http_gets_no_token(self) -> None:
+        self.api = self.serve(ApiHandler)
+        self.cluster["server"] = f"http://127.0.0.1:{self.api.port}"
+        self.assert_reached(self.ask(), "anonymous")
+        self.use_plugin("Never")
+        self.assert_reached(self.ask(), "anonymous")
+        self.assertEqual(self.plugin_calls(), [])
+
     def test_a_plugin_prompts_once_at_a_terminal(self) -> None:
         self.use_plugin("Always")
         errors = self.ask_at_terminal(b"typed\n")
@@ -293,11 +301,6 @@ class Own(Fixture):
     def test_no_proxy_exempts_a_server(self) -> None:
         self.name_server()
         self.assert_reached(self.ask(HTTPS_PROXY=self.proxy_address, NO_PROXY="other, *.localhost"))
-
-    def test_a_server_with_the_scheme_http_gets_the_token(self) -> None:
-        self.api = self.serve(ApiHandler)
-        self.cluster["server"] = f"http://127.0.0.1:{self.api.port}"
-        self.assert_reached(self.ask())
 
     def test_rejected_credentials_are_renewed(self) -> None:
         self.use_plugin("Never")

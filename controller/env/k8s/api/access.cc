@@ -175,8 +175,8 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   access.proxy = cluster.text("proxy-url");
   access.insecure = cluster.flag("insecure-skip-tls-verify");
   if (!context.text("namespace").empty()) access.name_space = context.text("namespace");
-  // Credentials travel without TLS only if the kubeconfig spells out http://. kubectl never sends them so.
-  if (cluster.text("server").find("://") == std::string::npos) return access;
+  // Anybody on the way could read credentials that travel without TLS. kubectl sends none either.
+  if (!access.server.starts_with("https://")) return access;
   if (found == entries.end() && !context.text("user").empty()) return missing("user");
   if (Status read = read_credentials(user, cluster, access); !read.ok()) return read.error();
   return access;
