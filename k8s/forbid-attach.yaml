@@ -1,4 +1,4 @@
-# Makes the API server enforce the label ordeal.attach on namespaces and pods, also for users who may not read the namespace.
+# Makes the API server enforce the label ordeal.attach on namespaces and pods.
 # A cluster administrator applies it once. It needs Kubernetes 1.30 or later.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

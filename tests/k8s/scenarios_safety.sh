@@ -88,7 +88,12 @@ confirmed_series() {
   [[ $(grep -c 'injected: partition' said) == 1 ]]
 }
 
-# A Role from before the label and the Events still works, and says what it cannot do.
+refuses_agent() {
+  local agent='{"spec": {"ephemeralContainers": [{"name": "ordeal-agent-0", "image": "none"}]}}'
+  [[ $(k patch pod etcd-0 --subresource=ephemeralcontainers --dry-run=server -p "$agent" 2>&1) == *'attaching is forbidden by the label'* ]]
+}
+
+# A Role must let the label be read. Without the optional permissions, a run says what it cannot do.
 narrow_role() {
   start_etcd
   k create serviceaccount guest
@@ -109,21 +114,20 @@ YAML
   kubectl --kubeconfig guest.conf config set-context --current --user=guest
   local guest=("${etcd[@]}" --kubeconfig guest.conf)
   each_fault
+  leaves_untouched run 254 "${guest[@]}" --plan plan.yaml
+  says 'may not get namespaces'
+  k create role namespace --verb=get --resource=namespaces --resource-name="$namespace"
+  k create rolebinding namespace --role=namespace --serviceaccount="$namespace:guest"
   run 0 "${guest[@]}" --plan plan.yaml
-  says "warning: you may not read namespace/$namespace"
   says 'NetworkPolicies were not checked'
   [[ $(grep -c 'permission to create events' said) == 1 ]]
 
-  # Two ways to make the namespace's label binding.
+  # With the policy, the API server refuses an agent too, whoever asks for it.
   k label "namespace/$namespace" ordeal.attach=forbidden
   kubectl apply -f "$tests/../../k8s/forbid-attach.yaml"
-  eventually run 254 "${guest[@]}" --dry-run
-  leaves_untouched run 254 "${guest[@]}"
-  says 'attaching is forbidden by the label'
+  eventually refuses_agent
   k debug etcd-0 --image=k8s-lab.local/python:1 --profile=general -- python3 -V
   kubectl delete -f "$tests/../../k8s/forbid-attach.yaml"
-  k create role namespace --verb=get --resource=namespaces --resource-name="$namespace"
-  k create rolebinding namespace --role=namespace --serviceaccount="$namespace:guest"
   run 254 "${guest[@]}"
   says "attaching is forbidden: namespace/$namespace"
 }

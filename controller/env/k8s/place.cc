@@ -59,9 +59,7 @@ Result<FaultSupport> examine_namespace(const Settings& settings, const Result<Ac
   Api api(*access);
   const bool borrows = !settings.stateful_set.empty();
   Status fit = borrows ? check_name("--statefulset", settings.stateful_set) : check_image_given(settings);
-  if (fit.ok())
-    fit = check_rights(api, rights_to_start(settings), "ordeal-run",
-                       rights_for_safety(access->name_space, false));
+  if (fit.ok()) fit = check_rights(api, rights_to_start(settings), "ordeal-run", rights_for_safety());
   if (fit.ok()) fit = try_nodes(api, settings, 1);
   // A run waits for a full quota, which may still count the pods of the run before.
   if (!fit.ok() && fit.error().code != ErrorCode::kResourceExhausted) return fit.error();
@@ -119,9 +117,11 @@ Result<Target> examine_target(const Settings& settings, const Result<Access>& ac
   if (!access.ok()) return access.error();
   Api api(*access);
   // The namespace first, so that nobody is told to ask for permissions where attaching is forbidden.
-  if (const auto label = check_attach_label(api, {}); !label.ok()) return label.error();
-  const Rights optional = rights_for_safety(access->name_space, true);
-  Rights rights = rights_for_target(what);
+  if (const Status label = check_attach_label(api, {});
+      !label.ok() && label.error().code != ErrorCode::kPermissionDenied)
+    return label.error();
+  const Rights optional = rights_for_safety();
+  Rights rights = rights_for_target(what, access->name_space);
   Status agents = check_rights(api, rights, "ordeal-attach", optional);
   std::erase_if(rights, [](const Right& right) { return right.resource == "pods/ephemeralcontainers"; });
   if (!agents.ok() && !check_rights(api, rights, "ordeal-attach", optional).ok()) return agents.error();

@@ -21,14 +21,15 @@ Rights rights_to_start(const Settings& settings) {
   return rights;
 }
 
-Rights rights_for_target(std::string_view what) {
+Rights rights_for_target(std::string_view what, const std::string& name_space) {
   Rights rights = {{"statefulsets", {"get"}},
                    {"pods", {"get", "list", "watch"}},
                    {"pods/log", {"get"}},
                    {"events", {"list"}},
-                   {"pods/ephemeralcontainers", {"patch"}}};
+                   {"pods/ephemeralcontainers", {"patch"}},
+                   {"namespaces", {"get"}, name_space}};
   if (what.starts_with("deployment/") || what.starts_with("pods/"))
-    rights.push_back({"deployments", {"get"}});
+    rights.insert(rights.end(), {{"deployments", {"get"}}, {"replicasets", {"get"}}});
   return rights;
 }
 

@@ -17,7 +17,7 @@ using Rights = std::vector<Right>;
 
 [[nodiscard]] Rights rights_to_start(const Settings& settings);
 /// What attaching to `what` needs.
-[[nodiscard]] Rights rights_for_target(std::string_view what);
+[[nodiscard]] Rights rights_for_target(std::string_view what, const std::string& name_space);
 /// Beside those of the run, which the Job gets from who starts it.
 [[nodiscard]] Rights rights_for_job();
 

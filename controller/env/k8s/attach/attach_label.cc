@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/env/k8s/api/json.h"
+#include "controller/env/k8s/job/job.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -77,7 +78,7 @@ void guess_deployment(const LabelBearer& replica_set, const json::value& pod, st
 
 }  // namespace
 
-Result<std::vector<std::string>> check_attach_label(Api& api, const std::vector<std::string>& pods) {
+Status check_attach_label(Api& api, const std::vector<std::string>& pods) {
   std::deque<LabelBearer> due = {{"v1", "Namespace", api.access().name_space}};
   for (const std::string& pod : pods) due.push_back({"v1", "Pod", pod});
   std::set<std::string> seen;
@@ -106,17 +107,13 @@ Result<std::vector<std::string>> check_attach_label(Api& api, const std::vector<
       guess_deployment(owner, object, due);
     }
   }
-  return unread;
-}
-
-std::string unread_label_warning(const std::vector<std::string>& unread, const std::string& name_space) {
-  return fmt::format(
-      "warning: you may not read {0}, so Ordeal could not check whether the label {1} forbids attaching "
-      "there. "
-      "Ask an administrator of namespace {2} before you go on. The permission `get` on {3} lets Ordeal check "
-      "it (see \"Forbid attaching\" in docs/guides/kubernetes.md)",
-      fmt::join(unread, ", "), kAttachLabel, name_space,
-      unread.size() == 1 ? "that object" : "those objects");
+  // A Job has no rights for an operator's resources. The command that has started it has read those.
+  if (unread.empty() || !name_of_this_job().empty()) return {};
+  return Error{ErrorCode::kPermissionDenied,
+               fmt::format("you may not read {}, so Ordeal cannot tell whether the label {} forbids "
+                           "attaching. Ask an administrator of namespace {} for the permission `get` on {}",
+                           fmt::join(unread, ", "), kAttachLabel, api.access().name_space,
+                           unread.size() == 1 ? "that object" : "those objects")};
 }
 
 }  // namespace ordeal::env::k8s

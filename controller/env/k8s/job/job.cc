@@ -198,14 +198,15 @@ Result<int> finish_job(Api& api, const Owner& owner, const JobOptions& options, 
 
 Result<Rights> rights_of_controller(Api& api, const Settings& settings, const std::string& attach,
                                     Rights wanted) {
-  Rights rights = attach.empty() ? rights_to_start(settings) : rights_for_target(attach);
+  Rights rights =
+      attach.empty() ? rights_to_start(settings) : rights_for_target(attach, api.access().name_space);
   if (attach.empty()) wanted.push_back({"events", {"list"}});  // to say why the nodes' pods are refused
   for (Right& right : rights_for_services()) wanted.push_back(std::move(right));
   for (const Right& right : wanted) {
     if (const auto missing = missing_rights(api, {right}); missing.ok() && missing->empty())
       rights.push_back(right);
   }
-  for (const Right& right : rights_for_safety(api.access().name_space, !attach.empty())) {
+  for (const Right& right : rights_for_safety()) {
     const auto missing = missing_rights(api, {right});
     if (!missing.ok()) return missing.error();
     if (missing->empty()) rights.push_back(right);

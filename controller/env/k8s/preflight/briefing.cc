@@ -2,7 +2,6 @@
 
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/api/proxy.h"
-#include "controller/env/k8s/attach/attach_label.h"
 #include "controller/env/k8s/attach/extra_agents.h"
 #include "controller/env/k8s/job/job.h"
 #include "controller/env/k8s/objects/manifests.h"
@@ -122,19 +121,11 @@ std::vector<std::string> warnings_before_run(const Settings& settings, const Acc
   } else if (!network->empty()) {
     warnings.push_back(*network);
   }
-  if (target == nullptr) return warnings;
-  // Ignored if it fails now: the start of the run checks again, and refuses.
-  const auto unread = check_attach_label(api, target->pods);
-  if (unread.ok() && !unread->empty()) warnings.push_back(unread_label_warning(*unread, access.name_space));
   return warnings;
 }
 
-Rights rights_for_safety(const std::string& name_space, bool attaches) {
-  Rights rights = {{"events", {"create"}}, {"networkpolicies", {"list"}}};
-  if (!attaches) return rights;
-  rights.push_back({"namespaces", {"get"}, name_space});
-  for (const char* owner : {"deployments", "replicasets", "daemonsets"}) rights.push_back({owner, {"get"}});
-  return rights;
+Rights rights_for_safety() {
+  return {{"events", {"create"}}, {"networkpolicies", {"list"}}};
 }
 
 }  // namespace ordeal::env::k8s

@@ -15,13 +15,12 @@ namespace ordeal::env::k8s {
 /// them already.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> location_of(const Access& access);
 
-/// As Place::warnings: labels that could not be read, and NetworkPolicies that are in the way. `target` and
+/// As Place::warnings: the NetworkPolicies that are in the way. `target` and
 /// `attach`: what --attach names; null and empty: the run starts its nodes. Empty in such a Job, too.
 [[nodiscard]] std::vector<std::string> warnings_before_run(const Settings& settings, const Access& access,
                                                            const Target* target, const std::string& attach);
 
-/// What a run can do without: to read the label that forbids attaching, to create Events, and to read
-/// NetworkPolicies.
-[[nodiscard]] Rights rights_for_safety(const std::string& name_space, bool attaches);
+/// What a run can do without: to create Events, and to read NetworkPolicies.
+[[nodiscard]] Rights rights_for_safety();
 
 }  // namespace ordeal::env::k8s

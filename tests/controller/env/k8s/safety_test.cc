@@ -44,21 +44,18 @@ std::map<std::string, std::string> owned_pod(const std::string& labelled,
   return routes;
 }
 
-/// The refusal, or "unread:" and the objects that could not be read.
+/// The refusal. Empty: attaching is allowed.
 std::string label_outcome(const std::map<std::string, std::string>& routes) {
   RoutedApi server(routes);
   Api api(server.access());
   const auto checked = check_attach_label(api, {"web-7d-x"});
   for (const RoutedApi::Seen& seen : server.finish())
     EXPECT_TRUE(seen.route.starts_with("GET ")) << seen.route;
-  if (!checked.ok()) return checked.error().message;
-  std::string text = "unread:";
-  for (const std::string& object : *checked) text += " " + object;
-  return text;
+  return checked.ok() ? "" : checked.error().message;
 }
 
 TEST(AttachLabel, ForbidsOnTheNamespaceThePodAndEveryOwner) {
-  EXPECT_EQ(label_outcome(owned_pod("")), "unread:");
+  EXPECT_EQ(label_outcome(owned_pod("")), "");
   for (const auto& [route, name] : {std::pair(kGetNamespace, "namespace/shop"),
                                     {kGetPod, "pod/web-7d-x"},
                                     {kGetReplicaSet, "replicaset/web-7d"},
@@ -71,7 +68,7 @@ TEST(AttachLabel, ForbidsOnTheNamespaceThePodAndEveryOwner) {
 TEST(AttachLabel, OnlyTheValueAllowedDoesNotForbid) {
   for (const char* value : {"forbiden", "false", ""})
     EXPECT_THAT(label_outcome(owned_pod(kGetNamespace, value)), ::testing::HasSubstr("is forbidden"));
-  EXPECT_EQ(label_outcome(owned_pod(kGetNamespace, "allowed")), "unread:");
+  EXPECT_EQ(label_outcome(owned_pod(kGetNamespace, "allowed")), "");
 }
 
 TEST(AttachLabel, AllowedOverridesNothing) {
@@ -80,10 +77,11 @@ TEST(AttachLabel, AllowedOverridesNothing) {
   EXPECT_THAT(label_outcome(routes), ::testing::HasSubstr("forbidden: deployment/web"));
 }
 
-TEST(AttachLabel, NamesWhatMayNotBeRead) {
+TEST(AttachLabel, WhatMayNotBeReadAllowsNothing) {
   auto routes = owned_pod("");
   routes[kGetNamespace] = routes[kGetCustomOwner] = "403 {}";
-  EXPECT_EQ(label_outcome(routes), "unread: namespace/shop proxy/front");
+  EXPECT_THAT(label_outcome(routes),
+              ::testing::StartsWith("you may not read namespace/shop, proxy/front, so"));
 }
 
 TEST(AttachLabel, FindsTheDeploymentBehindAReplicaSetThatMayNotBeRead) {
