@@ -55,10 +55,12 @@ Result<std::string> run_to_its_end(const Engine& engine, const ContainerSpec& sp
 
 }  // namespace
 
+std::string agent_name(const std::string& run, NodeId node) {
+  return fmt::format("{}-{}-agent", run, node_name(node));
+}
+
 ContainerSpec agent_container(const AgentContainer& agent, const NodeSite& site) {
-  ContainerSpec spec{.name = fmt::format("{}-{}-agent", agent.run, node_name(site.self.node)),
-                     .image = agent.image,
-                     .command = {}};
+  ContainerSpec spec{.name = agent_name(agent.run, site.self.node), .image = agent.image, .command = {}};
   spec.command =
       agent_command(site, {agent_program(), agent.token, "/run/ordeal", agent.shim ? shim_record(site) : ""});
   spec.command.insert(spec.command.end(),

@@ -9,6 +9,9 @@
 
 namespace ordeal::env::docker {
 
+/// Of the container of the agent beside this node.
+[[nodiscard]] std::string agent_name(const std::string& run, NodeId node);
+
 struct AgentContainer {
   std::string run;
   std::string image;

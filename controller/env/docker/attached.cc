@@ -129,7 +129,7 @@ Status AttachedCluster::set_up() {
   for (std::size_t i = 0; i < targets_.size(); ++i) {
     const auto agent = start_agent(i);
     if (!agent.ok()) return agent.error();
-    runtime_.add(targets_[i], *agent);
+    runtime_.add(targets_[i], *agent, agent_name(run_, endpoints_[i].node));
     wanted.push_back(
         {fmt::format("the agent of {}", targets_[i].name), agent_health_request(endpoints_[i], token_),
          [this, id = *agent, log = log_of(i, "agent")] { return quote_output(engine_, id, log); }});

@@ -1,7 +1,10 @@
 #include "controller/env/docker/container_runtime.h"
+
+#include "controller/env/docker/leftovers.h"
 #include "controller/env/wire/own_address.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <ctime>
 
@@ -60,9 +63,9 @@ Endpoint with_addresses(Endpoint endpoint, const ContainerState& container) {
   return endpoint;
 }
 
-void ContainerRuntime::add(ContainerState target, std::string agent) {
+void ContainerRuntime::add(ContainerState target, std::string agent, std::string agent_name) {
   std::string joined = target.started;
-  members_.push_back({std::move(target), std::move(agent), std::move(joined)});
+  members_.push_back({std::move(target), std::move(agent), std::move(agent_name), std::move(joined)});
 }
 
 bool ContainerRuntime::explains_end(NodeId node) {
@@ -104,6 +107,32 @@ Async<Status> ContainerRuntime::tell(Transport& transport, std::string container
   co_return answer.ok() ? Status() : Status(answer.error());
 }
 
+Async<Status> ContainerRuntime::set_marks(Transport& transport, NodeId node, std::set<std::string> marks) {
+  Member& member = member_of(node);
+  if (marks == member.marks) co_return Status();
+  const std::string verb = fmt::format("rename?name={}{}", member.agent_name, fmt::join(marks, ""));
+  Status done = co_await tell(transport, member.agent, verb, "");
+  if (done.ok()) member.marks = std::move(marks);
+  co_return done;
+}
+
+Async<Status> ContainerRuntime::add_mark(Transport& transport, NodeId node, std::string mark) {
+  std::set<std::string> marks = member_of(node).marks;
+  marks.insert(std::move(mark));
+  return set_marks(transport, node, std::move(marks));
+}
+
+Async<Status> ContainerRuntime::set_paused(Transport& transport, NodeId node, bool is_paused) {
+  Status done;
+  if (is_paused) done = co_await add_mark(transport, node, kPausedMark);
+  const std::string verb = is_paused ? "pause" : "unpause";
+  if (done.ok()) done = co_await tell(transport, member_of(node).target.id, verb, "");
+  if (is_paused || !done.ok()) co_return done;
+  std::set<std::string> marks = member_of(node).marks;
+  marks.erase(kPausedMark);
+  co_return co_await set_marks(transport, node, std::move(marks));
+}
+
 Async<Status> ContainerRuntime::bring(Transport& transport, NodeId node, Condition condition) {
   Member& member = member_of(node);
   if (condition == Condition::kDead) co_return co_await end(transport, node, kKillVerb);
@@ -117,10 +146,8 @@ Async<Status> ContainerRuntime::bring(Transport& transport, NodeId node, Conditi
   if (!state->running) done = co_await tell(transport, state->id, "start", "");
   if (!done.ok()) co_return done;
   member.ended = false;
-  if (state->paused != (condition == Condition::kPaused)) {
-    const std::string verb = state->paused ? "unpause" : "pause";
-    done = co_await tell(transport, state->id, verb, "");
-  }
+  if (state->paused != (condition == Condition::kPaused))
+    done = co_await set_paused(transport, node, !state->paused);
   co_return done;
 }
 
@@ -177,15 +204,27 @@ Async<Result<Endpoint>> ContainerRuntime::locate(Transport& transport, Endpoint 
 Async<Status> ContainerRuntime::limit_cpu(Transport& transport, NodeId node, double share) {
   const ContainerState& target = member_of(node).target;
   const std::string wanted = update_body(target.cpu, share);
-  Status done = co_await tell(transport, target.id, "update", wanted);
+  Status done;
+  if (share > 0) {
+    done = co_await add_mark(transport, node, cpu_mark(wanted));
+  } else {
+    // The container's owner may have set another limit meanwhile, which must stay.
+    const auto before = co_await state_of(transport, node);
+    if (!before.ok()) co_return before.error();
+    if (!member_of(node).marks.contains(cpu_mark(update_body(before->cpu, 0)))) co_return Status();
+  }
+  if (done.ok()) done = co_await tell(transport, target.id, "update", wanted);
   if (!done.ok()) co_return done;
   // The engine also answers 200 when it ignores a limit that the kernel lacks.
   const auto state = co_await state_of(transport, node);
   if (!state.ok()) co_return state.error();
-  if (update_body(state->cpu, 0) == wanted) co_return Status();
-  co_return Error{
-      ErrorCode::kUnsupported,
-      fmt::format("Docker did not apply {} to {}. See the warnings of `docker info`", wanted, target.name)};
+  if (update_body(state->cpu, 0) != wanted)
+    co_return Error{
+        ErrorCode::kUnsupported,
+        fmt::format("Docker did not apply {} to {}. See the warnings of `docker info`", wanted, target.name)};
+  std::set<std::string> marks = member_of(node).marks;
+  if (share == 0) std::erase_if(marks, [](const std::string& mark) { return mark != kPausedMark; });
+  co_return co_await set_marks(transport, node, std::move(marks));
 }
 
 Async<Result<CpuPeriods>> ContainerRuntime::count_periods(Transport& transport, NodeId node) {

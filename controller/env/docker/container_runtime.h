@@ -5,6 +5,7 @@
 #include "controller/env/docker/containers.h"
 #include "controller/env/faults/runtime.h"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,8 +18,8 @@ class ContainerRuntime : public NodeRuntime {
  public:
   explicit ContainerRuntime(Engine engine) : engine_(std::move(engine)) {}
 
-  /// The next node, n1 first: its container as it is before the run, and the id of its agent's.
-  void add(ContainerState target, std::string agent);
+  /// The next node, n1 first: its container as it is before the run, and the id and the name of its agent's.
+  void add(ContainerState target, std::string agent, std::string agent_name);
   /// The engine says that the node's container has ended. False: we did not ask for that, so it is lost.
   [[nodiscard]] bool explains_end(NodeId node);
 
@@ -38,12 +39,17 @@ class ContainerRuntime : public NodeRuntime {
   struct Member {
     ContainerState target;  ///< before the run
     std::string agent;
-    std::string joined;          ///< the start of the target whose network the agent is in
-    bool ended = false;          ///< by us, and not started since
-    std::uint32_t ends_due = 0;  ///< that we asked for, and the engine has not told of yet
+    std::string agent_name;            ///< without marks
+    std::string joined;                ///< the start of the target whose network the agent is in
+    bool ended = false;                ///< by us, and not started since
+    std::uint32_t ends_due = 0;        ///< that we asked for, and the engine has not told of yet
+    std::set<std::string> marks = {};  ///< that the agent's name has now (leftovers.h)
   };
 
   Async<Status> end(Transport& transport, NodeId node, std::string verb, Duration grace = {});
+  Async<Status> set_marks(Transport& transport, NodeId node, std::set<std::string> marks);
+  Async<Status> add_mark(Transport& transport, NodeId node, std::string mark);
+  Async<Status> set_paused(Transport& transport, NodeId node, bool is_paused);
   Async<Result<ContainerState>> state_of(Transport& transport, NodeId node);
   Async<Status> tell(Transport& transport, std::string container, std::string verb, std::string body);
   [[nodiscard]] HttpRequest to_engine(std::string method, const std::string& container,

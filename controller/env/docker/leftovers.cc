@@ -65,18 +65,21 @@ bool is_dead(const FoundRun& run, std::int64_t now) {
   return !run.running && now - run.youngest > kYoung;
 }
 
-/// Takes back what does not expire: a pause, a limit, a kill.
+/// Takes back what does not expire: a pause, a limit, a kill. What the container's owner has done stays.
 Status let_go(const Engine& engine, const ContainerEntry& agent, const std::string& target) {
   // An agent that is asked to end removes its rules; one that is killed leaves them to expire.
   if (tell_container(engine, agent.id, "kill?signal=TERM").ok())
     static_cast<void>(wait_for_container(engine, agent.id, seconds(5)).ok());
   const auto state = look_at_container(engine, target);
   if (!state.ok()) return state.error().code == ErrorCode::kNotFound ? Status() : Status(state.error());
-  if (state->paused) {
+  const auto is_marked = [&](const std::string& mark) {
+    return (agent.name + ".").find(mark + ".") != std::string::npos;
+  };
+  if (state->paused && is_marked(kPausedMark)) {
     if (Status done = tell_container(engine, target, "unpause"); !done.ok()) return done;
   }
   const auto limit = agent.labels.find(kCpuLabel);
-  if (limit != agent.labels.end() && limit->second != update_body(state->cpu, 0)) {
+  if (limit != agent.labels.end() && is_marked(cpu_mark(update_body(state->cpu, 0)))) {
     const auto done = engine.ask("POST", "/containers/" + target + "/update", limit->second);
     if (!done.ok()) return done.error();
   }
@@ -158,6 +161,11 @@ Result<std::string> remove_network(const Engine& engine, const std::string& id) 
 }
 
 }  // namespace
+
+std::string cpu_mark(std::string update) {
+  std::erase_if(update, [](char c) { return c == '{' || c == '}' || c == '"' || c == ':'; });
+  return "." + update;
+}
 
 Status remove_run(const Engine& engine, const std::string& run) {
   const std::string label = std::string(kRunLabel) + "=" + run;

@@ -17,6 +17,11 @@ namespace ordeal::env::docker {
 inline constexpr const char* kTargetLabel = "ordeal.target";
 /// Of the same: the body of the update that restores that container's limit of processor time.
 inline constexpr const char* kCpuLabel = "ordeal.cpu";
+/// Labels cannot change, so the name of such an agent says what its run has done to that container. It ends
+/// in a mark for each change, which is added before the change is made.
+inline constexpr const char* kPausedMark = ".paused";
+/// The mark for the limit that this body of an update sets.
+[[nodiscard]] std::string cpu_mark(std::string update);
 /// The file that gets what the container writes.
 inline constexpr const char* kLogLabel = "ordeal.log";
 

@@ -1,5 +1,6 @@
 // What goes wrong with an engine, played from replies that Docker 20.10 gave (ids and unread members cut).
 
+#include "common/text_parts.h"
 #include "controller/env/docker/container_runtime.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/targets.h"
@@ -51,7 +52,7 @@ Listener listen_at(const std::string& path) {
 class DockerReplies : public testing::Test {
  protected:
   DockerReplies() {
-    runtime.add(*parse_container(container(kRuns)), "a1");
+    runtime.add(*parse_container(container(kRuns)), "a1", "ordeal-0badcafe-n1-agent");
     reply("GET /containers/e966/json", 200, container(kRuns));
   }
 
@@ -142,11 +143,39 @@ TEST_F(DockerReplies, WhatItsOwnerHasStoppedIsStartedNeitherByARunNorByASweep) {
 }
 
 TEST_F(DockerReplies, AnAgentStaysForTheNextSweepWhileItsTargetIsNotHealed) {
-  reply("GET /containers/json", 200, kOneAgent);
+  reply("GET /containers/json", 200, replace_all(kOneAgent, "-agent", "-agent.paused"));
   reply("GET /containers/e966/json", 200, container(kIsPaused));
   reply("e966/unpause", 0, "");
   EXPECT_FALSE(remove_run(engine, "ordeal-0badcafe").ok());
   EXPECT_THAT(asked(), Not(Contains(StartsWith("DELETE"))));
+}
+
+TEST_F(DockerReplies, AChangeIsMarkedBeforeItIsMade) {
+  EXPECT_EQ(bring(Condition::kPaused), "");
+  EXPECT_THAT(asked(),
+              ElementsAre(StartsWith("GET"), HasSubstr("a1/rename?name=ordeal-0badcafe-n1-agent.paused"),
+                          HasSubstr("e966/pause")));
+  reply("a1/rename", 500, R"({"message":"no space left"})");
+  EXPECT_THAT(outcome(runtime.limit_cpu(transport, kNode, 10)), HasSubstr("no space left"));
+  EXPECT_THAT(asked(), Not(Contains(HasSubstr("/update"))));
+}
+
+TEST_F(DockerReplies, OnlyWhatARunHasSetIsTakenBack) {
+  const std::string limited = R"({"Id":"e966","Name":"/db","State":{"Running":true,"Paused":true},)"
+                              R"("HostConfig":{"CpuQuota":1000}})";
+  const auto agent = [](const std::string& marks) {
+    return R"([{"Id":"a1","Names":["/ordeal-0badcafe-n1-agent)" + marks +
+           R"("],"Labels":{"ordeal.run":"ordeal-0badcafe","ordeal.target":"e966","ordeal.cpu":"{}"}}])";
+  };
+  reply("GET /containers/e966/json", 200, limited);
+  EXPECT_EQ(outcome(runtime.limit_cpu(transport, kNode, 0)), "");
+  reply("GET /containers/json", 200, agent(".CpuQuota10000"));
+  EXPECT_TRUE(remove_run(engine, "ordeal-0badcafe").ok());
+  EXPECT_THAT(asked(), Not(Contains(StartsWith("POST /containers/e966"))));
+  reply("GET /containers/json", 200, agent(".CpuQuota1000.paused"));
+  EXPECT_TRUE(remove_run(engine, "ordeal-0badcafe").ok());
+  EXPECT_THAT(asked(), Contains("POST /containers/e966/update"));
+  EXPECT_THAT(asked(), Contains("POST /containers/e966/unpause"));
 }
 
 TEST_F(DockerReplies, AContainerThatOnlyInheritedOurLabelIsLeftAlone) {
