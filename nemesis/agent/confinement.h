@@ -8,7 +8,9 @@
 namespace ordeal::agent {
 
 /// The node may then open connections only to its peers, its name servers and `options.allowed`. It may
-/// answer anybody. Does nothing without --confine.
-[[nodiscard]] Status confine(const Options& options, const Peers& peers);
+/// answer anybody. With --limit-lookups, it may look up only the names of its cluster and what is allowed.
+/// Does nothing without --confine.
+[[nodiscard]] Status confine(const Options& options, const Peers& peers,
+                             const char* resolver_file = "/etc/resolv.conf");
 
 }  // namespace ordeal::agent

@@ -57,6 +57,9 @@ void add_network_options(CLI::App& app, Options& options) {
   app.add_option("--allow", options.allowed,
                  "Also let the node connect to this address or host. May be repeated.")
       ->needs(confines);
+  app.add_flag("--limit-lookups", options.limits_lookups,
+               "Refuse the node's DNS queries, except for its cluster's domain and for what is allowed.")
+      ->needs(confines);
   app.add_flag("--unnamed", options.is_unnamed,
                "Learn from the controller which of the peers this node is, and what it may connect to.")
       ->needs(confines);

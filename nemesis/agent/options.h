@@ -28,6 +28,7 @@ struct Options {
   Peers peers;
   bool is_unnamed = false;           ///< `node` is none of the peers. PUT /copy says which one this is
   bool confines = false;             ///< the node may connect only to its peers and to `allowed`
+  bool limits_lookups = false;       ///< it may look up only the names of its cluster, and `allowed`
   std::vector<std::string> allowed;  ///< addresses and host names, as parse_remote takes them
   std::set<NodeId> clients;          ///< those peers that are clients of the system
   std::uint16_t probe_port = 7001;

@@ -129,21 +129,26 @@ void SeenTraffic::add(std::string_view packet, bool on_loopback) {
 
 void SeenTraffic::drop_searched_names(std::string_view resolver_settings) {
   std::set<std::string> searched;
+  std::set<std::string> unfound;
   for (const std::string_view line : split_at(resolver_settings, "\n")) {
     if (!line.starts_with("search")) continue;
     for (const std::string& domain : split_at<std::string>(line.substr(6), " \t")) {
       // In a cluster's own domains, the search ends before the bare name is asked.
-      const bool is_of_cluster = domain.starts_with("svc.") ||
-                                 line.find("svc." + domain) != std::string::npos ||
-                                 domain.find(".svc.") != std::string::npos;
+      const bool is_root = line.find("svc." + domain) != std::string::npos;
+      const bool is_of_cluster =
+          domain.starts_with("svc.") || is_root || domain.find(".svc.") != std::string::npos;
       for (const auto& [name, addresses] : lookups) {
-        if (name.ends_with("." + domain) &&
-            (is_of_cluster || lookups.contains(name.substr(0, name.size() - domain.size() - 1))))
-          searched.insert(name);
+        if (!name.ends_with("." + domain)) continue;
+        const std::string bare = name.substr(0, name.size() - domain.size() - 1);
+        if (is_of_cluster || lookups.contains(bare)) searched.insert(name);
+        // The bare name is asked next, but the packet filter may refuse that query before it can be seen.
+        if (is_root && addresses.empty() && !bare.ends_with(".svc") && !bare.ends_with("." + domain))
+          unfound.insert(bare);
       }
     }
   }
   for (const std::string& name : searched) lookups.erase(name);
+  for (const std::string& name : unfound) lookups.try_emplace(name);
 }
 
 void TrafficWatch::start() {

@@ -1,6 +1,8 @@
 // Faults towards a dependency and towards clients, on real connections between namespaces. The agent of n1
 // injects them. Servers in n2 and n3 stand in for whatever is outside.
 
+#include "common/text_parts.h"
+#include "nemesis/agent/confinement.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
 #include "tests/nemesis/agent/cluster.h"
@@ -13,6 +15,7 @@
 #include <netdb.h>
 #include <poll.h>
 #include <sched.h>
+#include <sys/ioctl.h>
 #include <boost/json/value.hpp>
 
 #include <thread>
@@ -79,6 +82,50 @@ class Remotes : public ::testing::Test {
   std::unique_ptr<Cluster> cluster_;
   std::vector<os::Fd> servers_;
 };
+
+/// Whether a query for this name leaves n1 for the name server in n2.
+bool lookup_leaves(int type, const std::string& name) {
+  std::string query(12, '\0');
+  for (const std::string_view label : split_at(name, "."))
+    (query += static_cast<char>(label.size())) += label;
+  query.append("\0\0\1\0\1", 5);
+  const os::Fd client = socket_in(1, type, Cluster::ipv4(2), 53, connect);
+  pollfd polled{client.get(), POLLOUT, 0};
+  EXPECT_EQ(poll(&polled, 1, 10'000), 1);
+  if (send(client.get(), query.data(), query.size(), MSG_NOSIGNAL) < 0) return false;
+  // A refused segment brings a reset, and any other is acknowledged.
+  int error = 0;
+  for (int unsent = type == SOCK_STREAM ? 1 : 0; unsent > 0 && error == 0;) {
+    socklen_t size = sizeof error;
+    ioctl(client.get(), TIOCOUTQ, &unsent);
+    getsockopt(client.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+  }
+  return error == 0;
+}
+
+TEST_F(Remotes, ACopyInAClusterLooksUpOnlyItsOwnNames) {
+  const ordeal::test::TemporaryDirectory folder;
+  const std::string resolver = folder.write(
+      "resolv.conf", "search shop.svc.lab.local svc.lab.local lab.local corp\nnameserver 10.77.0.2\n");
+  servers_.push_back(tcp_server(2, 53));
+  Options options;
+  options.confines = options.limits_lookups = true;
+  options.allowed = {"10.77.0.3"};
+  std::thread([&] {
+    const os::Fd space(open("/run/netns/n1", O_RDONLY | O_CLOEXEC));
+    ASSERT_EQ(setns(space.get(), CLONE_NEWNET), 0);
+    for (int time = 0; time < 2; ++time) {
+      const Status confined = confine(options, {}, resolver.c_str());
+      ASSERT_TRUE(confined.ok()) << confined.error().message;
+    }
+  }).join();
+  for (const int type : {SOCK_DGRAM, SOCK_STREAM}) {
+    for (const char* name : {"db.shop.svc.lab.local", "DB.Shop.SVC.Lab.Local", "3.0.77.10.in-addr.arpa"})
+      EXPECT_TRUE(lookup_leaves(type, name)) << name;
+    for (const char* name : {"pay.test", "pay.corp", "lab.local.pay.test", "4.0.77.10.in-addr.arpa"})
+      EXPECT_FALSE(lookup_leaves(type, name)) << name;
+  }
+}
 
 TEST_F(Remotes, ACutSilencesOnlyTheNamedPortAndKeepsItsCountAcrossRenewals) {
   inject(R"("kind":"dependency","addresses":["10.77.0.2:6379","[fd77::2]:6379"])");

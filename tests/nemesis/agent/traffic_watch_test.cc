@@ -55,12 +55,12 @@ TEST(TrafficWatch, TellsHttpFromOtherProtocols) {
 
 TEST(TrafficWatch, DropsWhatTheSearchListAdded) {
   SeenTraffic seen;
-  for (const char* name :
-       {"db.shop.svc.cluster.local", "pay.test.cluster.local", "pay.test.corp", "pay.test", "ldap.corp"})
+  for (const char* name : {"db.shop.svc.cluster.local", "pay.test.cluster.local", "pay.test.corp", "pay.test",
+                           "ldap.corp", "mail.test.cluster.local"})
     seen.lookups[name];
   seen.drop_searched_names(
       "nameserver 10.0.0.1\nsearch shop.svc.cluster.local svc.cluster.local cluster.local corp\n");
-  EXPECT_THAT(seen.lookups, ElementsAre(Key("ldap.corp"), Key("pay.test")));
+  EXPECT_THAT(seen.lookups, ElementsAre(Key("ldap.corp"), Key("mail.test"), Key("pay.test")));
 }
 
 TEST(TrafficWatch, DamagedPacketsCannotFillItsMemory) {

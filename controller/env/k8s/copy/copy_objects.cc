@@ -124,7 +124,7 @@ Result<json::value> CopyObjects::bundle(
     if (!supervises_ || is_job(workload)) site.pid_file.clear();
     Orders agent{agent_command(site, options_.preloads && !is_job(workload)), {}, {site.data}};
     std::ranges::copy(confinement_flags(allowed_), std::back_inserter(agent.command));
-    agent.command.insert(agent.command.end(), {"--unnamed", "--ready-file", ready});
+    agent.command.insert(agent.command.end(), {"--limit-lookups", "--unnamed", "--ready-file", ready});
     bundle.add_orders(orders_of_workload(workload), agent);
   }
   bundle.add_orders(kCopyInstaller,
