@@ -27,6 +27,11 @@ ordeal_library(os_ed25519
   SOURCES ed25519.cc
   PRIVATE_DEPS ordeal::common ${SODIUM_LIBRARY})
 target_include_directories(ordeal_os_ed25519 SYSTEM PRIVATE ${SODIUM_INCLUDE_DIR})
+ordeal_library(os_sealed_box
+  HEADERS sealed_box.h sodium_bytes.h
+  SOURCES sealed_box.cc
+  PRIVATE_DEPS ordeal::common ${SODIUM_LIBRARY})
+target_include_directories(ordeal_os_sealed_box SYSTEM PRIVATE ${SODIUM_INCLUDE_DIR})
 
 set(version_source ${CMAKE_CURRENT_BINARY_DIR}/version.cc)
 add_custom_target(ordeal_build_commit

@@ -1,8 +1,8 @@
 #include "os/ed25519.h"
 
 #include "common/check.h"
+#include "os/sodium_bytes.h"
 
-#include <sodium/core.h>
 #include <sodium/crypto_sign_ed25519.h>
 #include <sodium/randombytes.h>
 
@@ -11,19 +11,6 @@ namespace {
 
 static_assert(kEd25519KeyBytes == crypto_sign_ed25519_SEEDBYTES);
 static_assert(kEd25519KeyBytes == crypto_sign_ed25519_PUBLICKEYBYTES);
-
-void start_sodium() {
-  static const bool started = ::sodium_init() >= 0;
-  ORDEAL_CHECK(started);
-}
-
-const unsigned char* bytes_of(std::string_view text) {
-  return reinterpret_cast<const unsigned char*>(text.data());
-}
-
-unsigned char* room_in(std::string& text) {
-  return reinterpret_cast<unsigned char*>(text.data());
-}
 
 }  // namespace
 

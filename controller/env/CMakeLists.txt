@@ -55,7 +55,7 @@ ordeal_library(env_k8s
           k8s/api/workloads.cc k8s/cluster/change_log.cc k8s/cluster/change_setup.cc k8s/cluster/service_load.cc
           k8s/api/pod_exec.cc k8s/objects/build_check.cc
   DEPS ordeal::env_core
-  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ordeal_libarchive)
+  PRIVATE_DEPS ordeal::os_json ordeal::os_sealed_box ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ordeal_libarchive)
 
 ordeal_library(env_ssh
   HEADERS ssh/link_check.h ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h

@@ -1,8 +1,8 @@
 #pragma once
 // Moves a Job's store, of any size, through the log of one of its containers (folder_lines.h). The receiver
 // asks for some megabytes at a time, and asks again for what the log's rotation or a broken connection has
-// lost. A request is a letter (mailbox.h) with the number of the first piece. A store that nobody asks for
-// never enters the log.
+// lost. A request is a letter (mailbox.h) with the number of the first piece and the receiver's public
+// key. Each piece is encrypted for that key, so a log collector learns nothing of the store.
 
 #include "controller/env/k8s/api/pods.h"
 #include "controller/env/k8s/job/folder_lines.h"
@@ -20,7 +20,7 @@ class StoreSender {
   void answer(const Letter& request);
 
  private:
-  [[nodiscard]] Status print_from(std::uint64_t first);
+  [[nodiscard]] Status print_from(std::uint64_t first, const std::string& key);
 
   std::string store_;
   OnFolderLine on_line_;

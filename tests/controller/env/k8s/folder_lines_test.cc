@@ -200,6 +200,8 @@ class StorePod {
     std::size_t count = 0;
     StoreSender sender(store, [&](const std::string& line) {
       const std::lock_guard lock(mutex_);
+      EXPECT_FALSE(FolderReceiver().take(line)) << "the log must not show a piece";
+      EXPECT_LT(line.size(), 16U * 1024);
       if (!loses_(++count)) log_ += fmt::format("2000-01-01T00:00:00.{:09}Z {}\n", count, line);
     });
     for (Inbox inbox(api, "job", "job-store"); !ended_;) {
@@ -242,7 +244,7 @@ TEST(StoreTransfer, AsksAgainForWhatTheLogHasLost) {
   const test::TemporaryDirectory store;
   const FileContents files = {{"test/1/history.jsonl", incompressible(5'000'000, 5)}};
   write_files(store, files);
-  StorePod pod(store.path(), [](std::size_t line) { return line > 300 && line < 350; });
+  StorePod pod(store.path(), [](std::size_t line) { return line > 200 && line < 250; });
   const auto received = pod.receive();
   ASSERT_TRUE(received.ok()) << received.error().message;
   EXPECT_TRUE(contents_of(*received) == files);
