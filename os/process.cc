@@ -38,6 +38,7 @@ std::string_view variable_name(std::string_view entry) {
 
 std::vector<std::string> full_environment(const std::vector<std::string>& more) {
   std::vector<std::string> result = more;
+  std::erase_if(result, [](const std::string& entry) { return variable_name(entry) == entry; });
   for (char** entry = environ; *entry != nullptr; ++entry) {
     // Of two with one name most programs see the first, some the last.
     const bool replaced = std::any_of(more.begin(), more.end(), [&](const std::string& other) {

@@ -27,7 +27,7 @@ class Process {
   struct Options {
     std::string name;                      ///< for messages
     std::vector<std::string> command;      ///< [0] is a path, or is looked for as find_program does
-    std::vector<std::string> environment;  ///< NAME=VALUE, in place of this process's own of that name
+    std::vector<std::string> environment;  ///< NAME=VALUE replaces this process's own, and NAME hides it
     std::string user = {};                 ///< who runs it; empty: who runs this process
     std::string log;             ///< standard output and error are appended here; standard input is empty
     int network_namespace = -1;  ///< file descriptor of the one to enter; -1: this process's own

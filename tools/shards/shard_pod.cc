@@ -63,7 +63,7 @@ Result<int> hold_store(const std::string& store, Observer& observer) {
   const auto access = env::k8s::find_access({});
   if (!access.ok()) return Error{ErrorCode::kInternal, access.error().message};
   env::k8s::Api api(*access);
-  env::k8s::Inbox inbox(api, os::variable(env::k8s::kShardJobVariable), os::variable("POD"));
+  env::k8s::Inbox inbox(api, os::variable(env::kShardJobVariable), os::variable("POD"));
   env::k8s::StoreSender sender(store, [&](const std::string& line) { observer.note(line); });
   const MonotonicTime began = os::monotonic_now();
   for (MonotonicTime next_line = began, now = began; now < began + kStoreHeld; now = os::monotonic_now()) {

@@ -5,6 +5,7 @@
 #include "controller/campaign/child_run.h"
 #include "controller/campaign/guest/mail.h"
 #include "controller/campaign/make_plan.h"
+#include "controller/env/own_machine.h"
 #include "controller/env/places.h"
 #include "controller/env/vm/layout.h"
 #include "controller/store/store.h"
@@ -331,7 +332,7 @@ class Init {
 }  // namespace
 
 Status be_guest_init() {
-  if (::getpid() != 1 || os::variable("ORDEAL_GUEST").empty())
+  if (::getpid() != 1 || os::variable(env::kGuestVariable).empty())
     return invalid_argument("only the guest of `ordeal run --env vm` runs this command");
   return Init().run();
 }

@@ -177,6 +177,9 @@ ContainerSpec DockerCluster::node_container(const NodeProcess& process, const No
   const System& system = options_.system;
   ContainerSpec spec{
       .name = {}, .image = image_, .command = process.command, .environment = process.environment};
+  // A container has no variables of the shell to hide, and the engine would drop those of the image.
+  std::erase_if(spec.environment,
+                [](const std::string& entry) { return entry.find('=') == std::string::npos; });
   const std::string program = spec.command.at(0);
   spec.command[0] = in_image(program, options_.programs);
   // Its files belong to who runs us.

@@ -44,6 +44,7 @@ struct Settings {
   std::string scratch;                           ///< a folder for Ordeal's own files
   std::string assertions;                        ///< the file that collects those of the commands
   std::vector<std::string> secrets;              ///< NAME=VALUE
+  std::vector<std::string> passed;               ///< NAME=VALUE, from the user's shell
   std::map<std::string, std::string> addressed;  ///< a variable, and the node whose address it has
   std::map<std::string, std::string> options;    ///< those of the HTTP check that the system has
   std::string mark_prefix;
@@ -79,6 +80,7 @@ inline void json_fields(JsonFields& json, Settings& settings) {
   json.field("scratch", settings.scratch);
   json.field("assertions", settings.assertions);
   json.field("secrets", settings.secrets);
+  json.field("passed", settings.passed);
   json.field("addressed", settings.addressed);
   json.field("options", settings.options);
   json.field("mark_prefix", settings.mark_prefix);

@@ -10,6 +10,7 @@
 #include "controller/systems/commands/preparation.h"
 #include "controller/systems/external/commands.h"
 #include "controller/systems/external/own_parts.h"
+#include "controller/systems/external/shell_variables.h"
 #include "controller/systems/external/system_folder.h"
 #include "os/clocks.h"
 #include "os/files.h"
@@ -179,6 +180,7 @@ commands::Settings settings_of(const CommandRun& run, const SystemCommands& give
       settings.commands[name] = {fill_in_command(run.system, command.words, words), command.component};
   }
   if (!run.plan.system.is_attached) settings.prepare = steps_of(run.system, words, /*at_start=*/false);
+  settings.passed = passed_variables(run.system);
   settings.secrets = secrets_of(run.system, words, run.variables);
   for (std::size_t i = 0; run.application != nullptr && i < run.application->components.size(); ++i) {
     const Component& component = run.application->components[i];

@@ -144,6 +144,12 @@ CommandResult CommandShell::run(const std::string& name, const Command& command,
   }
   CommandAssertions assertions(fmt::format("{}/assertions-{}", settings_.scratch, ::getpid()));
   program.environment = std::move(own);
+  for (const std::string& passed : settings_.passed) {
+    const auto is_same = [&](const std::string& set) {
+      return set.starts_with(passed.substr(0, passed.find('=') + 1));
+    };
+    if (std::ranges::none_of(program.environment, is_same)) program.environment.push_back(passed);
+  }
   program.environment.push_back("ANTITHESIS_SDK_LOCAL_OUTPUT=" + assertions.file());
   if (name == kTestCommand)
     program.command.insert(program.command.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});

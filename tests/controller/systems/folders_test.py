@@ -189,6 +189,36 @@ print(json.dumps({{"verdict": "valid" if right else "invalid", "unchecked": [don
         self.finish(self.start_run("--dry-run"), 254, "environment variable TOY_PASSWORD")
 
 
+class Variables(FolderTest):
+    def run_printers(self, code=0, *phrases, **keys):
+        """Returns the variables that the node and the client program have."""
+        self.environment |= {"JOB_WORD": "quince", "TOY_MODE": "fast", "TOY_HOME": "/opt/toy", "TZ": "UTC"}
+        self.describe('print(*os.environ, sep="=\\n", end="=\\n", file=sys.stderr)  # TOY_MODE',
+                      node={"processes": {"db": ["sh", "-c", f"env; {'exit 3' if code else 'exec sleep 99'}"]}},
+                      **keys)
+        self.output = self.finish(self.start_run(), code, *phrases)
+        logs = [(self.stored / "nodes" / name).read_text() for name in ("n1/db.log", "clients/client-1.log")
+                if not code]
+        return [{line.split("=")[0] for line in log.splitlines()} for log in logs]
+
+    def test_programs_get_only_the_usual_variables(self):
+        for names in self.run_printers(0, "add `pass_environment: [TOY_MODE]`"):
+            self.assertEqual(names & {"PATH", "TZ", "JOB_WORD", "TOY_MODE", "ORDEAL_VERBOSE"}, {"PATH", "TZ"})
+
+    def test_the_system_names_further_ones(self):
+        for names in self.run_printers(pass_environment=["TOY_*"]):
+            self.assertEqual(names & {"JOB_WORD", "TOY_MODE", "TOY_HOME"}, {"TOY_MODE", "TOY_HOME"})
+        self.assertNotIn("pass_environment", self.output)
+
+    def test_a_failed_start_names_the_search_paths(self):
+        self.write("refuse.py", CLIENT % 'change = lambda op, answer: {"type": "fail", "error": "refused"}')
+        self.run_printers(254, "TOY_HOME", "why the start has failed", client=["python3", "-S", "refuse.py"])
+
+    def test_a_value_in_the_list_is_refused(self):
+        self.describe(pass_environment=["MODE=fast"])
+        self.finish(self.start_run("--dry-run"), 254, "pass_environment takes only names")
+
+
 class Folders(FolderTest):
     def test_an_untidy_folder_runs_and_the_store_keeps_only_what_it_should(self):
         self.folder = self.top / "my db é"

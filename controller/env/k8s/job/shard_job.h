@@ -8,6 +8,7 @@
 #include "controller/env/k8s/api/rights.h"
 #include "controller/env/k8s/job/folder_lines.h"
 #include "controller/env/k8s/objects/bundle.h"
+#include "controller/env/own_machine.h"
 
 #include <cstdint>
 #include <functional>
@@ -24,7 +25,6 @@ inline constexpr const char* kShardFinishedLine = "@ordeal-shard finished";
 /// The letter that releases a pod. A pod gets its letters under its name.
 inline constexpr const char* kShardRelease = "done";
 /// Has the Job's name in a shard's container.
-inline constexpr const char* kShardJobVariable = "ORDEAL_SHARD_JOB";
 /// Pods that are deleted or evicted count too.
 inline constexpr std::size_t kPodsPerShardMax = 10;
 /// "NAME/UID" of the pod in which a run's controller is a shard. That pod owns the run's objects, so its

@@ -6,6 +6,7 @@
 #include "controller/env/k8s/api/rights.h"
 #include "controller/env/k8s/objects/bundle.h"
 #include "controller/env/k8s/objects/secret_sources.h"
+#include "controller/env/own_machine.h"
 
 #include <boost/json/object.hpp>
 #include <cstdint>
@@ -26,7 +27,6 @@ inline constexpr const char* kInstanceLabel = "app.kubernetes.io/instance";
 inline constexpr const char* kTokenKey = "token";  ///< in the bundle
 inline constexpr int kStorePort = 8080;
 inline constexpr const char* kStorageSize = "2Gi";  ///< of a node's volume, unless the settings name one
-inline constexpr const char* kJobVariable = "ORDEAL_JOB";     ///< has the Job's name in its containers
 inline constexpr const char* kJobStoreCommand = "job-store";  ///< of `ordeal`, which only a Job starts
 
 struct Owner {
