@@ -41,8 +41,8 @@ def examples(search_seconds: int) -> list[Example]:
 
 
 def list_folders(store: Path) -> None:
-    """A search's page links to the folders with a run's logs and data, which a web server need not list."""
-    for folder in [*store.rglob("nodes"), *store.rglob("saved-data")]:
+    """A search's page links to the folders with a run's logs, which a web server need not list."""
+    for folder in list(store.rglob("nodes")):
         files = sorted(str(file.relative_to(folder)) for file in folder.rglob("*") if file.is_file())
         items = "".join(f'<li><a href="{quote(file)}">{html.escape(file)}</a>' for file in files)
         page = f'<!DOCTYPE html><meta charset="utf-8"><title>{folder.name}</title><ul>{items}</ul>'

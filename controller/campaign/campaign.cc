@@ -28,7 +28,7 @@ Status check_faults(const CampaignOptions& options) {
   return place.check_plan && !is_copy ? place.check_plan(options.plan) : Status();
 }
 
-/// Refuses what would put a secret where it cannot be masked, and masks the command line.
+/// Refuses what would put a secret where it cannot be masked.
 Status guard_secrets(CampaignOptions& options) {
   const env::Secrets& secrets = options.system->secrets();
   for (const std::string& option : secrets.options()) {
@@ -44,8 +44,7 @@ Status guard_secrets(CampaignOptions& options) {
                       "Ordeal cannot mask it. Use --attach, or another --env.",
                       option, options.place->name));
   }
-  for (std::string& argument : options.argv) argument = secrets.mask_whole(argument);
-  options.plan_given = secrets.mask_whole(options.plan_given);
+  options.plan_given = secrets.declared().mask_whole(options.plan_given);
   return {};
 }
 

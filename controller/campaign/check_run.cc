@@ -11,6 +11,7 @@
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/program_checker.h"
 #include "controller/systems/external/program_model.h"
+#include "controller/systems/external/system_folder.h"
 #include "controller/systems/system_under_test.h"
 
 #include <fmt/format.h>
@@ -53,8 +54,12 @@ Result<std::vector<std::unique_ptr<Checker>>> planned_checkers(const std::filesy
         env::make_withheld_checker("this run has a checker program, which cannot run, because "
                                    "plan.executed.yaml is missing or damaged"));
   if (!plan) return checkers;
+  const Result<std::filesystem::path> folder =
+      system.empty() ? std::filesystem::path() : env::exact_system_folder(system);
+  if (!folder.ok()) return folder.error();
   const Result<env::CheckerPrograms> programs =
-      system.empty() ? env::CheckerPrograms() : env::load_checker_programs(system, *plan);
+      system.empty() ? env::CheckerPrograms()
+                     : env::load_checker_programs(*folder, exact_plan(run).value_or(*plan));
   if (!programs.ok()) return programs.error();
   if (programs->model) checkers.insert(checkers.begin(), env::make_model_program_checker(*programs->model));
   if (programs->check) checkers.push_back(env::make_program_checker(*programs->check));

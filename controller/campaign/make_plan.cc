@@ -24,6 +24,7 @@
 #include "controller/systems/external/system_folder.h"
 #include "controller/systems/external/system_plan.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <unistd.h>
 
@@ -139,6 +140,12 @@ std::string plan_name_of_folder(const std::string& folder) {
   return safe.empty() ? "system" : safe.substr(0, kNameBytesMax);
 }
 
+/// Whether it is in the folder of a run.
+bool is_stored_plan(const std::filesystem::path& file) {
+  std::error_code ignored;  // Ignored: it is then a plan like any other.
+  return !file.empty() && std::filesystem::exists(file.parent_path() / report::file_names::kRunInfo, ignored);
+}
+
 /// --system and --set, or what the plan says; the folder becomes absolute, since the run works elsewhere.
 Status choose_system(const PlanOptions& options, const std::string& given, Plan& plan) {
   if (!options.system.empty()) {
@@ -162,7 +169,17 @@ Status choose_system(const PlanOptions& options, const std::string& given, Plan&
   }
   if (!system_kind(plan).has_folder) return {};
   const std::filesystem::path folder = std::filesystem::absolute(plan.system.folder) / "";
-  plan.system.folder = folder.lexically_normal().parent_path().string();
+  const Result<std::filesystem::path> exact =
+      env::exact_system_folder(folder.lexically_normal().parent_path());
+  if (!exact.ok()) return exact.error();
+  plan.system.folder = *exact;
+  for (const auto& [name, value] : plan.system.options) {
+    // In an export, the server and its client may agree on the mask.
+    if (value.find(env::Secrets::kRedacted) != std::string::npos && is_stored_plan(options.plan_file))
+      return invalid_argument(
+          fmt::format("{} is a published plan, which lacks a credential. Add --set {}=VALUE",
+                      options.plan_file, terminal_text(name)));
+  }
   if (given.empty()) {
     plan.name = plan_name_of_folder(plan.system.folder);
     plan.nodes = kSystemNodes;
@@ -176,7 +193,8 @@ Result<MadePlan> read_given_plan(const PlanOptions& options) {
   const ProtocolRow* protocol = options.protocol ? find_protocol(*options.protocol) : nullptr;
   if (protocol != nullptr) plan = default_plan_of(*protocol);
   if (options.text || !options.plan_file.empty()) {
-    Result<std::string> text = options.text ? *options.text : read_plan_text(options.plan_file);
+    Result<std::string> text =
+        options.text ? *options.text : read_plan_text(os::exact_path(options.plan_file));
     if (!text.ok()) return text.error();
     Result<Plan> parsed = parse_plan(*text, options.plan_file);
     // The plan may name faults or a workload that only this system declares.
@@ -252,7 +270,8 @@ Status load_system_of(const std::optional<SystemDescription>& described, const P
         fmt::format("{}{}{} {}", place, place.empty() ? "" : ": ", problem->path, problem->message));
   }
   auto system = env::load_system_under_test(plan, options.secrets);
-  if (!system.ok()) return system.error();
+  // The message may quote a line of the system's files.
+  if (!system.ok()) return Error{system.error().code, env::Secrets::by_form().mask(system.error().message)};
   made.system = *std::move(system);
   if (!options.nodes && !plan_says(made.given, "nodes"))
     plan.nodes = made.system->usual_nodes().value_or(plan.nodes);
@@ -337,7 +356,7 @@ Result<std::string> system_identity(const MadePlan& made, bool with_version, con
     return report::is_store_entry(path) || std::filesystem::equivalent(path, besides, missing);
   };
   Result<std::string> identity =
-      env::describe_system(made.plan.system.folder, made.system->secrets(), is_foreign);
+      env::describe_system(made.plan.system.folder, made.system->secrets().declared(), is_foreign);
   if (!identity.ok()) return identity;
   for (const auto& [name, value] : made.plan.system.options) *identity += fmt::format("{}={}\n", name, value);
   if (const env::Application* application = made.system->application()) {

@@ -3,6 +3,7 @@
 #include "common/text_parts.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/plan/system_kind.h"
+#include "os/private_folder.h"
 
 namespace ordeal::campaign {
 
@@ -14,6 +15,11 @@ std::string print_plan_in(const std::filesystem::path& folder, Plan plan) {
   const std::filesystem::path relative = std::filesystem::relative(system, folder, error);
   if (is_included || !relative.empty()) plan.system.folder = is_included ? system.filename() : relative;
   return replace_all(print_plan(plan), "\nprotocol: " + plan.protocol + "\n", "\n");
+}
+
+Status write_settings(const std::filesystem::path& file, std::string_view text, const env::Secrets& secrets,
+                      os::Durable durable) {
+  return os::replace_both(file, secrets.mask_file(text, env::Syntax::kSettings), text, durable);
 }
 
 }  // namespace ordeal::campaign

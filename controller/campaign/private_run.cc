@@ -29,6 +29,24 @@ std::string masked(const std::string& message, const env::Secrets& secrets) {
   return replace_all(secrets.mask(message), fmt::format("/{}/nodes/", env::kWorkFolder), "/nodes/");
 }
 
+Plan masked(Plan plan, const env::Secrets& secrets) {
+  for (auto& [name, value] : plan.system.options) value = secrets.mask_setting(name, value);
+  return plan;
+}
+
+std::vector<std::string> masked_command(std::vector<std::string> arguments, const Plan& plan,
+                                        const env::Secrets& secrets) {
+  for (std::string& argument : arguments) {
+    for (const auto& [name, value] : plan.system.options) {
+      if (secrets.mask_setting(name, value) != value)
+        argument = replace_all(argument, fmt::format("{}={}", name, value),
+                               fmt::format("{}={}", name, env::Secrets::kMask));
+    }
+    argument = secrets.mask_whole(argument);
+  }
+  return arguments;
+}
+
 std::vector<Op> HistoryMasks::mask(std::span<const Op> events, const env::Secrets& secrets) {
   std::vector<Op> copies;
   for (const Op& event : events) {

@@ -15,6 +15,10 @@ namespace ordeal::campaign {
 
 /// Paths in the work folder also become those that the files have in the store afterwards.
 [[nodiscard]] std::string masked(const std::string& message, const env::Secrets& secrets);
+[[nodiscard]] Plan masked(Plan plan, const env::Secrets& secrets);
+/// Also hides the short credentials among the plan's options.
+[[nodiscard]] std::vector<std::string> masked_command(std::vector<std::string> arguments, const Plan& plan,
+                                                      const env::Secrets& secrets);
 [[nodiscard]] Finding masked(Finding finding, const env::Secrets& secrets);
 [[nodiscard]] RunProgress masked(RunProgress progress, const env::Secrets& secrets);
 [[nodiscard]] verdict::Decision masked(verdict::Decision decision, const env::Secrets& secrets);

@@ -9,6 +9,7 @@
 #include "controller/campaign/inspection.h"
 #include "controller/campaign/load_reach.h"
 #include "controller/campaign/log_lines.h"
+#include "controller/campaign/plan_file.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
 #include "controller/campaign/request_log.h"
@@ -21,6 +22,7 @@
 #include "controller/env/driver/file_call_watch.h"
 #include "controller/env/driver/listener_effects.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/print_note.h"
 #include "controller/maelstrom/conclusion.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/protocol_rules.h"
@@ -40,6 +42,7 @@
 #include "controller/verdict/rules.h"
 #include "os/clocks.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -98,7 +101,7 @@ class Campaign {
         observer_(observer),
         run_(std::move(run)),
         secrets_(options.system->secrets()),
-        folders_{run_.path(), options.programs, !secrets_.empty()},
+        folders_{run_.path(), options.programs, secrets_.has_declared() || secrets_.has_found()},
         requests_(options.attach.empty() || options.records_replies) {}
 
   Result<RunResult> execute() {
@@ -107,20 +110,26 @@ class Campaign {
     observer_.started(info_, run_.path());
     const Status driven = drive();
     if (cluster_ && (!driven.ok() || !cluster_->holds_data())) cluster_.reset();
-    const Status closed = options_.system->close_work_folder(run_.path());
-    if (!driven.ok()) return driven.error();
-    if (!closed.ok()) observer_.note(NoteKind::kCleanup, closed.error().message);
-    Result<RunResult> result = judge();
+    Result<RunResult> result = driven.ok() ? judge() : driven.error();
     const bool is_invalid = result.ok() && result->verdict.verdict == report::RunVerdict::kInvalid;
-    if (Status kept = is_invalid ? requests_.write(*result, endpoints_, secrets_) : Status(); !kept.ok())
-      observer_.note(NoteKind::kCleanup, kept.error().message);
-    if (!cluster_) return result;
-    if (is_invalid) save_data();
-    for (const std::string& left : cluster_->remove_data()) observer_.note(NoteKind::kCleanup, left);
+    if (is_invalid) note_failure(requests_.write(*result, endpoints_, secrets_));
+    if (cluster_ && is_invalid) save_data();
+    for (const std::string& left : cluster_ ? cluster_->remove_data() : std::vector<std::string>())
+      observer_.note(NoteKind::kCleanup, left);
+    store_logs();
+    note_failure(options_.system->close_work_folder(run_.path()));
     return result;
   }
 
  private:
+  void note_failure(const Status& status) {
+    if (!status.ok()) observer_.note(NoteKind::kCleanup, status.error().message);
+  }
+
+  void store_logs() {
+    if (!std::exchange(has_stored_logs_, true)) note_failure(options_.system->store_logs(run_.path()));
+  }
+
   Result<std::unique_ptr<env::Cluster>> start_cluster() {
     if (Status made = os::make_folder(folders_.logs()); !made.ok()) return made.error();
     const Plan& plan = options_.plan;
@@ -137,7 +146,7 @@ class Campaign {
     cluster_options.lists_file_calls = lists_file_calls();
     cluster_options.lists_sends = options_.lists_sends;
     cluster_options.stops_by_kill = options_.is_brief;
-    cluster_options.defers_removal = secrets_.empty() && !options_.take_seed;
+    cluster_options.defers_removal = !secrets_.has_declared() && !options_.take_seed;
     cluster_options.log_directory = folders_.logs();
     may_listen_ = !system_kind(plan).runs_on_pipes && !env::file_call_environment(cluster_options).empty();
     env::ask_for_holders(plan, cluster_options);
@@ -150,7 +159,7 @@ class Campaign {
 
   /// The names of a node's files may hold the secrets.
   [[nodiscard]] env::PathMask path_mask() const {
-    if (secrets_.empty()) return nullptr;
+    if (!folders_.has_secrets) return nullptr;
     return [this](std::string_view path) { return secrets_.mask_whole(path); };
   }
 
@@ -164,8 +173,10 @@ class Campaign {
   }
 
   void save_data() {
-    const std::vector<std::string> left_out =
-        cluster_->save_data(run_.path() / report::file_names::kSavedData, kSavedBytesMax);
+    const Result<std::filesystem::path> folder =
+        os::make_private_path(run_.path() / report::file_names::kSavedData);
+    if (!folder.ok()) return note_failure(folder.error());
+    const std::vector<std::string> left_out = cluster_->save_data(*folder, kSavedBytesMax);
     if (left_out.empty()) return;
     observer_.note(
         NoteKind::kCleanup,
@@ -341,7 +352,8 @@ class Campaign {
       if (options_.before_events) options_.before_events(events.back().time);
       const std::vector<Op> operations = requests_.take(events);
       if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
-      secrets_.empty() ? recorder_->append(operations) : recorder_->append(masks_.mask(operations, secrets_));
+      secrets_.can_mask() ? recorder_->append(masks_.mask(operations, secrets_))
+                          : recorder_->append(operations);
     };
     hooks.on_observation = [&](const NodeObservation& observation) {
       recorder_->observe(observation, os::monotonic_now());
@@ -409,7 +421,7 @@ class Campaign {
       observer_.note(NoteKind::kCleanup, reach);
     observer_.checking(recorder_->events());
     report::ReportInput input;
-    input.plan_text = print_plan(options_.plan);
+    input.plan_text = secrets_.mask_file(print_plan(options_.plan), env::Syntax::kSettings);
     CheckLimits limits;
     limits.seconds = options_.check_seconds;
     limits.stop = [] { return env::interrupts() > 1; };
@@ -419,6 +431,7 @@ class Campaign {
     if (!original.ok()) return original.error();
     input.history = *std::move(original);
     input.findings = check_history(input.history, checkers_, limits);
+    store_logs();
     input.summary = summary_;
     real_.own_findings.assign(input.findings.begin() + workload_checkers_, input.findings.end());
     input.findings.resize(workload_checkers_);
@@ -450,8 +463,9 @@ class Campaign {
     if (!options_.is_brief || decision.verdict != report::RunVerdict::kValid)
       input.round_logs = round_logs_.excerpts(env::RunFolders{run_.path(), ""}.logs(), decision.rounds);
     input.summary.progress = masked(std::move(input.summary.progress), secrets_);
+    const Plan shown = masked(options_.plan, secrets_);
     Result<RunResult> result = finish_run(std::move(input), masked(std::move(decision), secrets_),
-                                          {.plan = &options_.plan,
+                                          {.plan = &shown,
                                            .directory = &run_,
                                            .player = {options_.plan.maelstrom ? &options_.plan : nullptr},
                                            .reports = !options_.take_seed,
@@ -472,6 +486,7 @@ class Campaign {
   std::string named_paths_;  ///< System::private_tmp
   report::RunInfo info_;
   std::unique_ptr<env::Cluster> cluster_;
+  bool has_stored_logs_ = false;
   bool may_listen_ = false;  ///< to the nodes' file calls
   verdict::RealEvidence real_;
   std::optional<Recorder> recorder_;
@@ -491,7 +506,7 @@ report::RunInfo describe_run(const CampaignOptions& options, const std::filesyst
   info.name = options.plan.name;
   info.seed = options.seed();
   info.started = os::now().wall;
-  info.command = options.argv;
+  info.command = masked_command(options.argv, options.plan, options.system->secrets());
   info.repeat = repeat_command(options, run);
   info.environment = options.place->name;
   info.protocol = options.system->name(options.plan);
@@ -523,8 +538,10 @@ Status write_beginning(const CampaignOptions& options, const report::RunDirector
   if (system_kind(plan).has_folder && options.system->application() == nullptr)
     plan.system.folder = env::kSystemCopy;
   const std::string executed = print_plan(plan);
-  Status status = run.write_plan_given(options.plan_given.empty() ? executed : options.plan_given);
-  if (status.ok()) status = run.write_plan_executed(executed);
+  const env::Secrets& secrets = options.system->secrets();
+  Status status = write_settings(run.path() / report::file_names::kPlanGiven,
+                                 options.plan_given.empty() ? executed : options.plan_given, secrets);
+  if (status.ok()) status = write_settings(run.path() / report::file_names::kPlanExecuted, executed, secrets);
   return status.ok() ? run.write_run_info(info) : status;
 }
 
@@ -542,6 +559,8 @@ Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
   auto run = create_run(options, observer);
   if (!run.ok()) return run.error();
   MaskingObserver masking(observer, options.system->secrets());
+  env::mask_notes_with(
+      [system = options.system](const std::string& text) { return masked(text, system->secrets()); });
   Result<RunResult> result = Campaign(options, masking, *std::move(run)).execute();
   if (result.ok()) return result;
   return Error{result.error().code,

@@ -10,6 +10,7 @@
 #include "controller/store/run_json.h"
 #include "controller/store/store.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 #include "workloads/maelstrom_checks.h"
 
 #include <fmt/format.h>
@@ -73,6 +74,10 @@ std::optional<Plan> executed_plan(const fs::path& run) {
   plan->system.replaces_workload = names_external_workload(*plan) && !plan_says(*text, "workload.keys");
   restore_stored_shapes(*plan);
   return *std::move(plan);
+}
+
+std::optional<Plan> exact_plan(const fs::path& run) {
+  return executed_plan(os::exact_path(run / report::file_names::kPlanExecuted).parent_path());
 }
 
 std::optional<verdict::StoredEvidence> stored_evidence(const fs::path& run, const std::optional<Plan>& plan) {

@@ -20,6 +20,8 @@ namespace ordeal::campaign {
 /// None: the history need not be of a run, or its plan is of a later version, whose expectations are not
 /// ours.
 [[nodiscard]] std::optional<Plan> executed_plan(const std::filesystem::path& run);
+/// The same with its credentials, if the store still has them.
+[[nodiscard]] std::optional<Plan> exact_plan(const std::filesystem::path& run);
 
 /// None: no run is described there.
 [[nodiscard]] std::optional<verdict::StoredEvidence> stored_evidence(const std::filesystem::path& run,

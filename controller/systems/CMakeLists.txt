@@ -6,7 +6,7 @@ ordeal_library(systems
           application/entries.h application/json_changes.h application/kubernetes_changes.h application/outlines.h
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/prepare.h
-          external/commands.h external/known_answers.h external/program_contact.h external/shell_variables.h external/system_folder.h external/system_plan.h
+          external/commands.h external/known_answers.h external/program_contact.h external/shell_variables.h external/system_folder.h external/system_plan.h external/system_secrets.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/node_stops.h external/node_task.h external/system_programs.h
           commands/command_setup.h commands/command_settings.h commands/component_command.h commands/preparation.h application/system_components.h maelstrom/maelstrom_system.h
@@ -15,7 +15,7 @@ ordeal_library(systems
           external/description.cc external/fault_keys.cc external/guest_keys.cc external/known_keys.cc external/node_keys.cc external/search_keys.cc
           external/workload_keys.cc external/words.cc
           external/client_programs.cc external/external_system.cc external/foreign.cc external/prepare.cc
-          external/commands.cc external/known_answers.cc external/program_contact.cc external/shell_variables.cc external/system_folder.cc external/system_plan.cc
+          external/commands.cc external/known_answers.cc external/program_contact.cc external/shell_variables.cc external/system_folder.cc external/system_plan.cc external/system_secrets.cc
           external/batch_program.cc external/command_faults.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
           external/interactive_workload.cc external/line_program.cc external/log_checker.cc external/program_model.cc external/node_task.cc external/role_keys.cc external/system_programs.cc
           commands/component_command.cc commands/preparation.cc

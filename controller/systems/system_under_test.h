@@ -133,8 +133,9 @@ class SystemUnderTest {
   }
   /// Whether describe_nodes makes a kWorkFolder.
   [[nodiscard]] virtual bool uses_work_folder() const { return false; }
-  /// Moves the logs from the run's work folder into the store, without secrets, and removes that folder. Does
-  /// nothing if there is none. Requires: the cluster is down.
+  /// Gives the store the logs, without secrets. Requires: the cluster is down, and the checkers have ended.
+  [[nodiscard]] virtual Status store_logs(const std::filesystem::path& /*run*/) const { return {}; }
+  /// Stores what the run's work folder still has, and removes that folder. Does nothing if there is none.
   [[nodiscard]] virtual Status close_work_folder(const std::filesystem::path& /*run*/) const { return {}; }
 
   /// Sets what the nodes run (`system`) and where they keep their data (`data_directory`).
@@ -144,7 +145,7 @@ class SystemUnderTest {
   /// reports that through `note`.
   [[nodiscard]] virtual Result<Connection> connect(Plan& plan, const RunFolders& folders, Cluster& cluster,
                                                    const Note& note) const = 0;
-  /// The checkers that the system brings. They run after close_work_folder.
+  /// The checkers that the system brings. They run before store_logs, so they see no masks.
   [[nodiscard]] virtual std::vector<std::unique_ptr<Checker>> own_checkers(
       const Plan& /*plan*/, const RunFolders& /*folders*/) const {
     return {};

@@ -6,6 +6,8 @@ function(application_test name platform script cases label timeout)
 endfunction()
 
 application_test(compose_test docker compose_test.py Short docker 600)
+application_test(upload_docker_test docker ../controller/systems/upload_test.py Upload docker 600)
+set_property(TEST upload_docker_test APPEND PROPERTY ENVIRONMENT UPLOAD_FLAGS=--env=docker)
 application_test(compose_long_test docker compose_test.py Long long 3600)
 application_test(compose_search_long_test docker compose_test.py LongSearch long 1200)
 application_test(daily_use_test docker daily_use_test.py Short docker 900)

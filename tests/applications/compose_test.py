@@ -43,6 +43,23 @@ class Short(Compose):
         self.assertIn("leaves out tool", self.ordeal(0, "init", "shop", "--from", "."))
         self.assertIn("web: 2 replicas", self.ordeal(0, "run", "--system", "shop", "--dry-run"))
 
+    def test_the_store_has_no_credential_of_the_project(self):
+        (self.folder / ".env").write_text("MAIL_PASSWORD=dotenv-0815-quince\n")
+        (self.folder / "talk.env").write_text("API_TOKEN=envfile-0815-quince\n")
+        (self.folder / "licence").write_text("secret-0815-quince\n")
+        (self.folder / "talk.ini").write_text("password = mounted-0815-quince\n")
+        talk = "echo got $$A_PASSWORD $$B_PASSWORD $$API_TOKEN $$(cat /run/secrets/l) $$(cut -c12- /talk.ini)"
+        self.add_service(json.dumps("talk") + ": " + json.dumps({
+            "image": "shop.local/shop:1", "command": ["sh", "-c", talk + "; exec sleep 999"],
+            "environment": {"A_PASSWORD": "${MAIL_PASSWORD}", "B_PASSWORD": "inline-0815-quince"},
+            "env_file": "talk.env", "secrets": ["l"], "volumes": ["./talk.ini:/talk.ini:ro"]}))
+        with open(self.folder / "compose.yaml", "a") as file:
+            file.write("secrets: {l: {file: ./licence}}\n")
+        self.assertNotIn("quince", self.run_shop(0, NO_FAULTS))
+        self.assertIn("got *** *** *** *** ***", self.stored("nodes/node-talk-1.log"))
+        files = [file for file in (self.folder / "store").rglob("*") if file.is_file()]
+        self.assertEqual([file for file in files if b"quince" in file.read_bytes()], [])
+
     def test_released_folder_is_read(self):
         said = self.ordeal(0, "run", "--system", RELEASED / "kiosk", "--dry-run")
         self.assertIn("web: 1 replica of shop.local/shop:1, entry", said)

@@ -132,6 +132,27 @@ YAML
   says "attaching is forbidden: namespace/$namespace"
 }
 
+# The Secrets of a chart reach neither the output nor what is uploaded, and its lookups stay in the cluster.
+chart_secrets() {
+  printf 'version: 1\ntime_limit: 4s\nload: {concurrency: 2, rate: 5}\nexpect: {operations: 3}\n' > plan.yaml
+  for where in here job; do
+    verdict_is 0 --system "$tests/talker" --plan plan.yaml --controller $where --client-image k8s-lab.local/python:1
+    grep -qF 'got *** *** ***' store/latest/nodes/node-talker-1.log
+    grep -q '^inside 10' store/latest/nodes/node-talker-1.log
+    grep -q '^outside refused' store/latest/nodes/node-talker-1.log
+    if grep -r --exclude-dir=.private quince said store; then false; fi
+    [[ $(stat -c %a store/latest/.private) == 700 ]]
+  done
+  sed -i 's/4s/4m/' plan.yaml
+  begin --system "$tests/talker" --plan plan.yaml --controller here
+  awaits 'load begins'
+  eventually grep -q '^got ' store/latest/.work/nodes/node-talker-1.log
+  kill -KILL "$controller"
+  eventually test ! -e store/latest/.work
+  grep -qF 'got *** *** ***' store/latest/nodes/node-talker-1.log
+  eventually no_copy
+}
+
 apply_proposed_policies() { sed -n '/^---$/,/^\.\.\.$/p' said | kubectl apply -f -; }
 # agent_port_rule -I|-D: the lab does not enforce policies, so its machines' firewalls stand in for one.
 agent_port_rule() {

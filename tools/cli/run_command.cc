@@ -287,7 +287,7 @@ Status prepare_inspection(campaign::CampaignOptions& run) {
   if (run.system->application() == nullptr || !run.attach.empty())
     return invalid_argument(
         "--inspect needs the private copy of a compose file or a chart. For any other system, add "
-        "--stop-at-violation, and read the logs and saved-data in the run's folder");
+        "--stop-at-violation, and read the logs and .private/saved-data in the run's folder");
   run.plan.is_inspected = run.plan.stop_at_violation = true;
   return {};
 }

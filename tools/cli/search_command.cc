@@ -5,6 +5,7 @@
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/env/places.h"
+#include "controller/systems/secrets.h"
 #include "os/clocks.h"
 #include "tools/cli/confirmation.h"
 #include "tools/cli/kubernetes.h"
@@ -75,7 +76,9 @@ Result<search::Outcome> search_here(const SearchFlags& flags, search::Setting se
     hooks.recorded = [&](const search::Record& record) {
       std::string text = search::print_record(record);
       std::ranges::replace(text, '\n', ' ');
-      line.note(std::string(kRecordLine) + text);
+      // One that has a credential must stay out of the pod's log. It arrives with the shard's store.
+      if (env::Secrets::by_form().mask_file(text, env::Syntax::kSettings) == text)
+        line.note(std::string(kRecordLine) + text);
     };
   }
   return search::run_search(std::move(setting), flags.options, hooks);

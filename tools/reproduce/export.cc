@@ -11,7 +11,9 @@
 #include "controller/store/store.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/system_folder.h"
+#include "controller/systems/external/system_secrets.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 #include "tools/reproduce/learn_secrets.h"
 #include "tools/reproduce/private_files.h"
 #include "tools/reproduce/public_run.h"
@@ -32,7 +34,6 @@ constexpr std::size_t kFaultsToldMax = 8;
 /// An earlier play of a shrunk plan may have prepared the failure, as by a change of leader.
 constexpr std::size_t kRepeatsToldMax = 4;
 constexpr std::size_t kLogLinesMax = 25;
-constexpr std::uint64_t kSmallFileBytes = std::uint64_t{1} << 20U;
 /// A file is masked in memory, so its size needs a limit.
 constexpr std::uint64_t kFileMibMax = 128;
 constexpr std::uint64_t kRequestsMibMax = 8;
@@ -62,7 +63,7 @@ std::optional<ShrinkResult> take_shrunk(FailedRun& run, Contents& contents) {
   if (!shrunk) return std::nullopt;
   const fs::path folder = run.directory / kShrunkFolder;
   Result<FailedRun> example = read_failed_run(shrunk->example_in(run.directory));
-  const Result<std::string> text = os::read_file(folder / report::file_names::kPlanGiven);
+  const Result<std::string> text = os::read_file(os::exact_path(folder / report::file_names::kPlanGiven));
   Result<Plan> plan = text.ok() ? parse_plan(*text, report::file_names::kPlanGiven) : text.error();
   if (!example.ok() || !plan.ok()) {
     contents.notes.push_back(fmt::format(
@@ -178,7 +179,8 @@ class Exporter {
     const bool is_description = files_.is_description(file);
     if (is_description && !includes(Private::kCommands))
       text = print_without_commands(yaml_value(load_yaml(system_->text, "").value()));
-    std::string clean = redactor.clean_file(*text);
+    const bool keeps_own = files_.is_shipped() || files_.is_wanted(file) || file.kind == Private::kData;
+    std::string clean = redactor.clean_file(*text, keeps_own ? std::nullopt : env::syntax_of(file.from));
     // A mask would corrupt the file of a database.
     if (file.kind == Private::kData && clean != *text) {
       contents_.missing.push_back(fmt::format("{}, which was left out because it has a secret", to.string()));
@@ -187,9 +189,6 @@ class Exporter {
     if (clean != *text)
       contents_.missing.push_back(fmt::format("The values that are {} in {}", kRedacted, to.string()));
     if (Status taken = is_description ? take_public_system(clean) : Status(); !taken.ok()) return taken;
-    if (!files_.is_shipped() && file.kind != Private::kData && clean.size() < kSmallFileBytes &&
-        Redactor::has_credential(clean))
-      contents_.notes.push_back(fmt::format("{} seems to have a credential, which was kept", to.string()));
     if (Status written = write_file(to, clean); !written.ok()) return written;
     keep_executable(file.from, draft_ / to);
     return {};
@@ -250,7 +249,7 @@ class Exporter {
     run_.verdict = *std::move(clean);
     for (auto& [id, request] : run_.requests) redactor.clean(request);
     for (report::FaultRecord& fault : run_.faults) redactor.clean(fault.call);
-    for (auto& [name, value] : run_.plan.system.options) value = redactor.clean_file(value);
+    for (auto& [name, value] : run_.plan.system.options) value = redactor.secrets().mask_setting(name, value);
     clean_command();
     return {};
   }
@@ -274,7 +273,8 @@ class Exporter {
     if (system_) run_.plan.system.folder = draft_ / env::kSystemCopy;
     Result<report::ReportInput> input = campaign::report_input(run_);
     if (!input.ok()) return input.error();
-    input->plan_text = redactor.clean_file(campaign::print_plan_in(draft_, run_.plan));
+    input->plan_text =
+        redactor.clean_file(campaign::print_plan_in(draft_, run_.plan), env::Syntax::kSettings);
     input->options = run_.plan.system.options;
     input->log_lines = run_.verdict.log_lines;
     const Result<std::string> html = report::render_report(*input);

@@ -58,7 +58,7 @@ Result<FailedRun> read_failed_run(std::filesystem::path path) {
   if (verdict->verdict != report::RunVerdict::kInvalid)
     return invalid_argument(fmt::format("the run {} is {}. Name an invalid one", path.string(),
                                         report::to_text(verdict->verdict)));
-  std::optional<Plan> plan = campaign::executed_plan(run.directory);
+  std::optional<Plan> plan = campaign::exact_plan(run.directory);
   if (!plan)
     return invalid_argument(
         fmt::format("{} has no {} that this Ordeal can read. Name a run of `ordeal run` or `ordeal search`",

@@ -8,6 +8,7 @@
 #include "controller/systems/external/system_folder.h"
 #include "controller/systems/system_under_test.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 #include "tools/reproduce/public_system.h"
 
 #include <fmt/format.h>
@@ -58,8 +59,8 @@ Result<PrivateFiles> PrivateFiles::of_run(const FailedRun& run, fs::path origin,
     files.classify(run.plan.system);
   }
   if (files.with_.contains(Private::kData))
-    files.add_folder(run.directory / report::file_names::kSavedData, report::file_names::kSavedData,
-                     Private::kData);
+    files.add_folder(os::exact_path(run.directory / report::file_names::kSavedData),
+                     report::file_names::kSavedData, Private::kData);
   return files;
 }
 
@@ -69,7 +70,7 @@ Status PrivateFiles::read_system(const FailedRun& run) {
         "the system's folder {} is gone, and its env files are needed to mask their values. Name it with "
         "--system. If it had none, name the run's copy, which is its folder `system`",
         origin_.string()));
-  const fs::path copy = run.directory / env::kSystemCopy;
+  const fs::path copy = os::exact_path(run.directory / env::kSystemCopy);
   description_ = env::find_system_file(copy).value_or(copy / "system.yaml");
   const Result<std::string> text = os::read_file(description_);
   Result<SystemDescription> system = text.ok() ? parse_system(*text, description_.string()) : text.error();

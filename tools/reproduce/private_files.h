@@ -46,6 +46,10 @@ class PrivateFiles {
   /// The kinds that the export includes. For a shipped system, these are more than the user has asked for.
   [[nodiscard]] const std::set<Private>& with() const { return with_; }
   [[nodiscard]] bool is_left_out(const File& file) const { return file.kind && !with_.contains(*file.kind); }
+  /// A user who includes such a file wants the receiver to have its values.
+  [[nodiscard]] bool is_wanted(const File& file) const {
+    return !is_left_out(file) && (file.kind == Private::kEnv || file.kind == Private::kApplication);
+  }
   /// Whether Ordeal itself started a system that comes with it. Such a run shows nothing of the user's own.
   [[nodiscard]] bool is_shipped() const { return is_shipped_; }
 

@@ -4,6 +4,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/systems/credentials.h"
+#include "controller/systems/external/system_secrets.h"
 #include "os/files.h"
 #include "tools/reproduce/redactor.h"
 
@@ -11,7 +12,6 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <fstream>
 
 namespace ordeal::reproduce {
 namespace {
@@ -96,16 +96,6 @@ std::string text_of(const fs::path& file) {
   return text.ok() ? *text : "";
 }
 
-bool is_program(const fs::path& file) {
-  static const std::set<fs::path> extensions = {
-      ".bash", ".c",   ".cc",  ".cjs", ".class", ".clj", ".cpp", ".exs", ".go", ".h",  ".jar", ".java",
-      ".js",   ".lua", ".mjs", ".php", ".pl",    ".pm",  ".py",  ".rb",  ".rs", ".sh", ".ts"};
-  if (extensions.contains(file.extension())) return true;
-  std::string start(4, ' ');
-  std::ifstream(file).read(start.data(), std::ssize(start));
-  return start.starts_with("#!") || start == "\177ELF";
-}
-
 std::string_view only_word_of(std::string_view text) {
   const std::string_view line = text.substr(0, text.find_last_not_of(" \r\n") + 1);
   const bool has_syntax = line.find_first_of(" \t\n{<[") != std::string_view::npos ||
@@ -115,7 +105,7 @@ std::string_view only_word_of(std::string_view text) {
 
 std::optional<Private> kind_of_named(const fs::path& file) {
   static const std::set<fs::path> tables = {".csv", ".jsonl", ".ndjson", ".tsv"};
-  if (is_program(file)) return std::nullopt;
+  if (env::is_program(file)) return std::nullopt;
   if (env::names_credential(file.stem().string()) || file.extension() == ".key") return Private::kEnv;
   if (file.extension() == ".log") return Private::kLogs;
   const std::string text = ascii_lower(text_of(file));
@@ -135,15 +125,8 @@ std::optional<Private> kind_of(const fs::path& file) {
   };
   if (is_named({"system.y*ml"})) return std::nullopt;
   if (is_named({"*compose*.y*ml", "*values*.y*ml"})) return Private::kApplication;
-  if (is_named({"*.db", "*.db3", "*.db-*", "*.sqlite*", "*.rdb", "*.aof", "*.dump"})) return Private::kData;
-  const std::string text = text_of(file);
-  const bool has_login = text.starts_with("# Netscape HTTP Cookie File") ||
-                         text.find("PRIVATE KEY-----") != std::string::npos ||
-                         text.find("PRIVATE KEY BLOCK-----") != std::string::npos;
-  return has_login ||
-                 is_named({".env", ".env.*", "*.env", ".envrc", ".netrc", ".pgpass", ".npmrc", ".pypirc"})
-             ? std::optional(Private::kEnv)
-             : std::nullopt;
+  if (env::is_database_file(file)) return Private::kData;
+  return env::is_credential_file(file) ? std::optional(Private::kEnv) : std::nullopt;
 }
 
 std::set<fs::path> files_named_by(const Value& settings, const Words& words,
@@ -152,7 +135,7 @@ std::set<fs::path> files_named_by(const Value& settings, const Words& words,
   std::vector<fs::path> found;
   std::map<fs::path, bool> candidates;  // Whether each is a program.
   for (const auto& [path, file] : files) {
-    const bool runs = is_program(file);
+    const bool runs = env::is_program(file);
     const bool may_follow = by_any_word || runs || is_settings_file(path);
     // A file named `token` is not meant wherever that word stands.
     const bool is_named = has_word(text, may_follow || path.has_extension() ? path : "{{folder}}" / path);

@@ -16,8 +16,6 @@ namespace ordeal::reproduce {
 
 /// Empty if the file is large or unreadable.
 [[nodiscard]] std::string text_of(const std::filesystem::path& file);
-/// By its extension, or by its first bytes.
-[[nodiscard]] bool is_program(const std::filesystem::path& file);
 /// Of a file that is one word, which is often a password. Otherwise empty.
 [[nodiscard]] std::string_view only_word_of(std::string_view text);
 /// Of a file that is private wherever it is.

@@ -77,8 +77,8 @@ Result<ShrinkResult> publish(const search::Shrunk& shrunk, const std::string& na
   Plan plan = shrunk.job.plan();
   plan.name = name;
   plan.expect_faults = faults_expected(plan) / plan.rounds_repeat;
-  Status status =
-      os::replace_file(folder / report::file_names::kPlanGiven, campaign::print_plan_in(folder, plan));
+  Status status = campaign::write_settings(folder / report::file_names::kPlanGiven,
+                                           campaign::print_plan_in(folder, plan));
   if (status.ok())
     status = os::replace_file(folder / kResultFile, report::print_document(JsonFields::write(result)));
   return status.ok() ? Result<ShrinkResult>(result) : status.error();

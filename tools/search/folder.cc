@@ -4,6 +4,7 @@
 #include "controller/plan/expectations.h"
 #include "controller/store/store.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <fmt/format.h>
 
@@ -57,12 +58,12 @@ fs::path Folder::plan_of(std::size_t problem, std::size_t route) const {
 }
 
 Status Folder::write_record(const Record& record) const {
-  return os::replace_file(path_ / kRecords / fmt::format("{:06}.json", record.job.number),
-                          print_record(record));
+  return campaign::write_settings(path_ / kRecords / fmt::format("{:06}.json", record.job.number),
+                                  print_record(record));
 }
 
 Result<Record> Folder::read_file(const fs::path& file) const {
-  const Result<std::string> text = os::read_file(file, kRecordBytesMax);
+  const Result<std::string> text = os::read_file(os::exact_path(file), kRecordBytesMax);
   return text.ok() ? parse_record(*text, system_) : text.error();
 }
 
@@ -108,11 +109,12 @@ Status Folder::write_problems(const std::vector<Problem>& problems) const {
       plan.name = "problem-" + file.stem().string();
       // One whole pass is enough to prove something.
       plan.expect_faults = faults_expected(plan) / plan.rounds_repeat;
-      Status status = os::replace_file(*written.insert(file).first,
-                                       campaign::print_plan_in(file.parent_path(), plan), os::Durable::kNo);
+      Status status = campaign::write_settings(*written.insert(file).first,
+                                               campaign::print_plan_in(file.parent_path(), plan),
+                                               env::Secrets::by_form(), os::Durable::kNo);
       if (status.ok())
-        status = os::replace_file(*written.insert(file.replace_extension(".json")).first,
-                                  print_record(record), os::Durable::kNo);
+        status = campaign::write_settings(*written.insert(file.replace_extension(".json")).first,
+                                          print_record(record), env::Secrets::by_form(), os::Durable::kNo);
       if (!status.ok()) return status;
     }
   }

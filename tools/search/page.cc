@@ -22,8 +22,7 @@ using report::SectionContent;
 
 std::string run_links(const Folder& folder, const Record& record) {
   std::vector<std::string> links;
-  for (const auto& [file, words] :
-       {std::pair("report.html", "report"), {"nodes", "logs"}, {"saved-data", "saved data"}}) {
+  for (const auto& [file, words] : {std::pair("report.html", "report"), {"nodes", "logs"}}) {
     if (std::error_code ignored;
         !record.run.empty() && fs::exists(folder.path() / record.run / file, ignored))
       links.push_back(fmt::format(R"(<a href="./{}/{}">{}</a>)", escape_html(record.run), file, words));

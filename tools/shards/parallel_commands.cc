@@ -205,7 +205,7 @@ Status add_search(ParallelWork& work, const std::vector<campaign::CampaignOption
   std::vector<std::string>& words = work.pod.orders.command;
   words.insert(words.begin(), "search");
   add_node_flags(work.pod);
-  if (!run.system->secrets().empty())
+  if (run.system->secrets().has_declared())
     return invalid_argument("the system has a secret option, which --parallel cannot hand to its pods");
   if (Status fit = check_client_image(run.plan, work.pod.settings); !fit.ok()) return fit;
   if (!system_kind(run.plan).has_folder) return {};
@@ -223,7 +223,7 @@ Status add_runs(ParallelWork& work, const campaign::CampaignOptions& run, std::u
                              fmt::format("--test-count={}", test_count),
                              fmt::format("--check-seconds={}", run.check_seconds)};
   add_node_flags(work.pod);
-  if (!run.system->secrets().empty())
+  if (run.system->secrets().has_declared())
     return invalid_argument("the system has a secret option, which --parallel cannot hand to its pods");
   Status fit = check_client_image(plan, work.pod.settings);
   if (fit.ok() && system_kind(plan).has_folder) {

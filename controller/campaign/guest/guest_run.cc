@@ -13,6 +13,7 @@
 #include "controller/plan/system_kind.h"
 #include "os/clocks.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -62,7 +63,7 @@ std::string note_on_missing_files(const Plan& plan, const std::filesystem::path&
   const std::string own_place = fs::canonical(run, error).string() + "/";
   for (fs::recursive_directory_iterator at(plan.system.folder, error), end; at != end; at.increment(error)) {
     const fs::path path = at->path().lexically_relative(plan.system.folder);
-    if (fs::exists(fs::symlink_status(run / env::kSystemCopy / path, error))) continue;
+    if (fs::exists(fs::symlink_status(os::exact_path(run / env::kSystemCopy) / path, error))) continue;
     at.disable_recursion_pending();
     const bool is_store = own_place.starts_with(fs::canonical(at->path(), error).string() + "/");
     if (!is_store && path.filename() != ".git" && path.filename() != "__pycache__")
@@ -110,7 +111,7 @@ Result<RunResult> play_in(const report::RunDirectory& run, const CampaignOptions
                           Observer& observer) {
   if (Status copied = options.system->store_copy(options.plan, run.path()); !copied.ok())
     return copied.error();
-  const std::filesystem::path system = run.path() / env::kSystemCopy;
+  const std::filesystem::path system = os::exact_path(run.path() / env::kSystemCopy);
   const std::string lacks = note_on_missing_files(options.plan, run.path());
   if (!lacks.empty()) observer.note(NoteKind::kSetup, lacks);
   const env::GuestNeeds needs = options.system->guest_needs(options.plan);
@@ -132,7 +133,7 @@ Result<RunResult> play_in(const report::RunDirectory& run, const CampaignOptions
   if (!ending.ok()) return ending.error();
   Status written = os::sync_file(run.path() / report::file_names::kHistory);
   if (written.ok()) written = os::sync_file(run.path() / report::file_names::kVerdict);
-  if (written.ok()) written = write_recording(run.path(), recording);
+  if (written.ok()) written = write_recording(run.path(), recording, options.system->secrets());
   if (!written.ok()) return written.error();
   // Again, beside the verdict that it may explain.
   if (!lacks.empty() && ending->result->verdict.verdict != report::RunVerdict::kValid)
@@ -144,7 +145,7 @@ Result<RunResult> play_in(const report::RunDirectory& run, const CampaignOptions
 }  // namespace
 
 Status check_guest(const CampaignOptions& options) {
-  if (!options.system->secrets().empty())
+  if (options.system->secrets().has_declared())
     return invalid_argument(
         "--env vm takes no secrets, because its snapshots would keep them. Give the guest's nodes a fixed "
         "password");

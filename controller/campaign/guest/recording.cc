@@ -4,6 +4,7 @@
 #include "controller/env/vm/cache.h"
 #include "controller/store/document.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <fmt/format.h>
 
@@ -42,12 +43,19 @@ constexpr std::string_view kPrivateMark = " private";
 
 }  // namespace
 
-Status write_recording(const std::filesystem::path& run, const Recording& recording) {
-  return os::replace_file(run / kRecordingFile, report::print_document(JsonFields::write(recording)));
+Status write_recording(const std::filesystem::path& run, const Recording& recording,
+                       const env::Secrets& secrets) {
+  Recording masked = recording;
+  masked.plan = secrets.mask_file(recording.plan, env::Syntax::kSettings);
+  std::erase_if(masked.needs.words, [&](const std::string& word) {
+    return secrets.was_found(word) || secrets.mask_file(word, env::Syntax::kSettings) != word;
+  });
+  return os::replace_both(run / kRecordingFile, report::print_document(JsonFields::write(masked)),
+                          report::print_document(JsonFields::write(recording)));
 }
 
 Result<Recording> read_recording(const std::filesystem::path& run) {
-  const Result<std::string> text = os::read_file(run / kRecordingFile);
+  const Result<std::string> text = os::read_file(os::exact_path(run / kRecordingFile));
   return text.ok() ? report::parse_document_as<Recording>(*text, kRecordingFile) : text.error();
 }
 

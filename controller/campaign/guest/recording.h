@@ -3,6 +3,7 @@
 
 #include "controller/campaign/guest/mail.h"
 #include "controller/env/guest_needs.h"
+#include "controller/systems/secrets.h"
 
 #include <filesystem>
 #include <map>
@@ -26,7 +27,8 @@ struct Recording {
   Duration ended_at;                 ///< on the guest's clock; zero: it did not end
 };
 
-[[nodiscard]] Status write_recording(const std::filesystem::path& run, const Recording& recording);
+[[nodiscard]] Status write_recording(const std::filesystem::path& run, const Recording& recording,
+                                     const env::Secrets& secrets);
 /// kNotFound: it is not the run of a guest.
 [[nodiscard]] Result<Recording> read_recording(const std::filesystem::path& run);
 

@@ -7,8 +7,10 @@
 #include "controller/env/vm/qemu.h"
 #include "controller/report/headline/deciding_write.h"
 #include "controller/store/store.h"
+#include "controller/systems/external/system_folder.h"
 #include "controller/systems/system_under_test.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -129,7 +131,12 @@ Result<Replay> Replay::read(std::filesystem::path path) {
 }
 
 Status Replay::prepare(Observer& observer) {
-  const std::filesystem::path system = run_.directory / env::kSystemCopy;
+  const std::filesystem::path system = os::exact_path(run_.directory / env::kSystemCopy);
+  if (!env::exact_system_folder(system).ok() ||
+      recording_.plan.find(env::Secrets::kRedacted) != std::string::npos)
+    return invalid_argument(fmt::format(
+        "a replay needs the run's credentials, which a published store lacks. Copy the run's folder {} too",
+        os::kPrivateFolder));
   std::map<std::string, std::string> files = list_system_files(system);
   // The run's programs may have added some.
   std::erase_if(files, [&](const auto& file) { return !recording_.system_files.contains(file.first); });
@@ -191,7 +198,8 @@ Result<int> Replay::play(const std::filesystem::path& output, std::optional<Gues
   }
   Recording again = recording_;
   const Result<GuestEnding> ending = play_guest(
-      again, {*image_, run_.directory / env::kSystemCopy, output, true, std::move(stop)}, observer);
+      again, {*image_, os::exact_path(run_.directory / env::kSystemCopy), output, true, std::move(stop)},
+      observer);
   if (!ending.ok()) return ending.error();
   if (!ending->result) return ending->shell_exit_code;
   if (Status same = compare_runs(run_.directory, output); !same.ok()) return same.error();

@@ -3,6 +3,7 @@
 #include "common/duration.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/env/print_note.h"
 #include "controller/systems/commands/component_command.h"
 #include "os/clocks.h"
 
@@ -52,14 +53,10 @@ class StepRunner {
 
  private:
   /// A step that can never succeed would otherwise be repeated in silence until its limit.
-  void tell_failure(std::string error) {
+  void tell_failure(const std::string& error) {
     constexpr int kToldMax = 3;
     if (++told_ > kToldMax) return;
-    for (const std::string& secret : preparation_.secrets) {
-      if (const std::string value = secret.substr(secret.find('=') + 1); !value.empty())
-        error = replace_all(error, value, "***");
-    }
-    fmt::print(stderr, "{} {}. Trying again\n", command_name("prepare", step_), error);
+    env::print_note(fmt::format("{} {}. Trying again", command_name("prepare", step_), error));
   }
 
   /// False: the start has failed.

@@ -193,9 +193,9 @@ class Variables(FolderTest):
     def run_printers(self, code=0, *phrases, **keys):
         """Returns the variables that the node and the client program have."""
         self.environment |= {"JOB_WORD": "quince", "TOY_MODE": "fast", "TOY_HOME": "/opt/toy", "TZ": "UTC"}
+        script = "env; exit 3" if code else "env; exec sleep 99"
         self.describe('print(*os.environ, sep="=\\n", end="=\\n", file=sys.stderr)  # TOY_MODE',
-                      node={"processes": {"db": ["sh", "-c", f"env; {'exit 3' if code else 'exec sleep 99'}"]}},
-                      **keys)
+                      node={"processes": {"db": ["sh", "-c", script]}}, **keys)
         self.output = self.finish(self.start_run(), code, *phrases)
         logs = [(self.stored / "nodes" / name).read_text() for name in ("n1/db.log", "clients/client-1.log")
                 if not code]
@@ -237,7 +237,8 @@ class Folders(FolderTest):
         greeting = "$(touch MARK); `touch MARK` \"'"
         run = self.start("run", "--system", self.folder.name, "--nemesis", "none", "--concurrency", "2",
                          "--time-limit", "1", "--set", "greeting=" + greeting, "--set", "token=x")
-        self.finish(run, 0, "21 MB are 'large.bin'", "the value of 'token' is stored")
+        self.finish(run, 0, "21 MB are 'large.bin'")
+        self.assertIn("token=***", (self.stored / "run.json").read_text())
         self.assertEqual((self.stored / "nodes/n1/db.log").read_text(),
                          "400\n" + greeting + " {{.Level}}\nprivate\n")
         self.assertEqual((self.stored / "nodes/clients/client-1.log").read_text(), "toy 2.5\n")

@@ -13,6 +13,10 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
+env::Secrets secrets_with(std::set<std::string> public_words) {
+  return env::Secrets(std::move(public_words));
+}
+
 TEST(Credentials, AreFoundByTheWordsAroundThem) {
   for (const char* text :
        {"curl -H 'Authorization: Bearer quince0815' x", "curl -H \"X-Api-Key: quince0815\" x",
@@ -34,7 +38,7 @@ TEST(Credentials, LeaveReferencesAndOtherValues) {
 }
 
 TEST(Redactor, MasksTheValuesOfAFileWhereverTheyShow) {
-  Redactor redactor("/home/a/store/shop/T1", {"postgres"});
+  Redactor redactor("/home/a/store/shop/T1", secrets_with({"postgres"}));
   redactor.learn_file("\xEF\xBB\xBFLICENCE=first second\r\nPORT=8080\r\nDB_PASSWORD=postgres\r\n", true);
   redactor.learn_file("image: shop:20260101\nmail: {relay: x7Kq91mmZ}\nrestart: unless-stopped\n", false);
   EXPECT_EQ(redactor.clean(std::string_view("postgres on 8080 got first second and x7Kq91mmZ")),
@@ -44,22 +48,23 @@ TEST(Redactor, MasksTheValuesOfAFileWhereverTheyShow) {
 }
 
 TEST(Redactor, LeavesCommonWordsAndAmountsInPrograms) {
-  Redactor redactor("/run", {});
+  Redactor redactor("/run", secrets_with({}));
   redactor.learn_file("TOKEN_TTL=1000\nDB=connection\nDB_PASSWORD=swordfish\n", true);
   EXPECT_EQ(redactor.clean_file("create_connection(1000, 'swordfish')"),
             "create_connection(1000, 'REDACTED')");
 }
 
 TEST(Redactor, LeavesTheNameOfASecret) {
-  Redactor redactor("/run", {});
+  Redactor redactor("/run", secrets_with({}));
   redactor.learn_file("secrets: [password]\n", false);
   EXPECT_EQ(redactor.clean(std::string_view("user[password]=$WORD")), "user[password]=$WORD");
 }
 
 TEST(Redactor, MasksOnlyLiteralPasswordsOfAProgram) {
   const std::string code = "token = read_token\nkey = 'register1'\npassword_encryption = 'scram-sha-256'\n";
-  Redactor redactor("/run", {});
-  redactor.learn_literals(code + "password = 'swordfish'", /*is_program=*/true);
+  env::Secrets secrets = secrets_with({});
+  secrets.learn_from(code + "password = 'swordfish'", env::Syntax::kProgram);
+  const Redactor redactor("/run", secrets);
   EXPECT_EQ(redactor.clean_file(code + "login('swordfish')"), code + "login('REDACTED')");
 }
 
@@ -68,14 +73,15 @@ TEST(Redactor, FindsATokenInAnySyntax) {
        {"masterauth quince0815", "get('API_TOKEN', 'quince0815')", "auth=('clerk', 'quince0815')",
         "<password>quince0815</password>", "GET /?key=quince0815", "stripe: {key: sk_test_quince0815quince}",
         "http://db https://example.org/hooks/quince0815quince0815"}) {
-    Redactor redactor("/run", {});
-    redactor.learn_literals(text, /*is_program=*/false);
+    env::Secrets secrets = secrets_with({});
+    secrets.learn_from(text, env::Syntax::kSettings);
+    const Redactor redactor("/run", secrets);
     EXPECT_THAT(redactor.clean_file(text), Not(HasSubstr("quince0815")));
   }
 }
 
 TEST(Redactor, HidesThePathOfTheRunAlsoAfterAMove) {
-  const Redactor redactor("/home/a/test", {});
+  const Redactor redactor("/home/a/test", secrets_with({}));
   EXPECT_EQ(redactor.clean(std::string_view(
                 "open /home/a/test/data/n1, dir=/srv/20270101T183113Z-002/.work/system, http://n1/test/r1")),
             "open /mnt/data/n1, dir=/mnt/system, http://n1/test/r1");

@@ -79,7 +79,7 @@ class FileCalls(ProgramTest):
         event = {**EMPTIED, **KILL, "within": "3599s", "skip": True}
         self.assertIn("Lost write", self.run_plan(1, [event], "in-place", time_limit="3600s"))
         self.assertEqual([(call["call"], call["file"]) for call in self.held_calls()], [("write", "log")])
-        self.assertTrue(list((self.latest / "saved-data").rglob("log")))
+        self.assertTrue(list((self.latest / ".private/saved-data").rglob("log")))
 
     def test_a_correct_store_survives_and_its_calls_are_listed(self):
         self.run_plan(0, [{**EMPTIED, **KILL, "file": "copy-7", "follows": "create *"}])
@@ -88,7 +88,7 @@ class FileCalls(ProgramTest):
         self.assertLessEqual({("rename", "log", "create copy-#"), ("sync", ".", "rename log"),
                               ("write", "log", "rename log"), ("write", "log", "itself")}, seen)
         self.assertNotIn(("create", "log", "rename log"), seen, "O_CREAT alone creates nothing")
-        self.assertFalse((self.latest / "saved-data").exists())
+        self.assertFalse((self.latest / ".private/saved-data").exists())
 
     def test_a_call_that_never_comes_proves_nothing(self):
         event = {**EMPTIED, **KILL, "call": "mkdir"}

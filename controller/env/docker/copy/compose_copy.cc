@@ -16,6 +16,7 @@
 #include "controller/env/docker/own_container.h"
 #include "controller/env/lost_supervisor.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/print_note.h"
 #include "controller/env/replica_end.h"
 #include "os/clocks.h"
 #include "os/json.h"
@@ -404,9 +405,7 @@ class ComposeCopy final : public Cluster {
     return {};
   }
 
-  [[nodiscard]] StartWatch watch_start() const {
-    return {options_.log_directory, [](const std::string& text) { fmt::print(stderr, "{}\n", text); }};
-  }
+  [[nodiscard]] StartWatch watch_start() const { return {options_.log_directory, print_note}; }
 
   Status tell_delays(StartWatch& start) {
     for (const Member& member : members_) {

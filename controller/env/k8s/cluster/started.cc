@@ -9,6 +9,7 @@
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/k8s/objects/obstacles.h"
 #include "controller/env/k8s/objects/pod_settings.h"
+#include "controller/env/print_note.h"
 #include "os/percent.h"
 #include "os/process.h"
 
@@ -163,8 +164,7 @@ class StartedCluster final : public SupervisedPods {
   /// Until each pod has a machine.
   Status await_pods() {
     // A StatefulSet that was there before may have events from earlier runs.
-    ObstacleWatch obstacles(api_, borrowed_ ? "" : name_,
-                            [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); });
+    ObstacleWatch obstacles(api_, borrowed_ ? "" : name_, print_note);
     return watch_->wait_until(kPodStartLimit, [&]() -> Status {
       if (Status clear = obstacles.look(*watch_); !clear.ok()) return clear;
       for (const Member& member : members_) {

@@ -12,6 +12,7 @@
 #include "controller/env/k8s/objects/image.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/env/namespaces.h"
+#include "controller/env/print_note.h"
 #include "controller/env/replica_end.h"
 #include "controller/plan/listed_faults.h"
 #include "node/supervisor/assertion.h"
@@ -339,8 +340,7 @@ class ApplicationCopy final : public SupervisedPods {
     // It may only be waiting for another component, so the wait goes on.
     const std::string loop =
         has_told_loop_ ? "" : restart_loop_text(restarts_, options_.node_names, options_.log_directory);
-    if (!loop.empty())
-      std::fprintf(stderr, "waiting for the application to start%s\n", printable(loop).c_str());
+    if (!loop.empty()) print_note("waiting for the application to start" + printable(loop));
     has_told_loop_ = has_told_loop_ || !loop.empty();
     return obstacles_.look(*watch_);
   }
@@ -443,8 +443,7 @@ class ApplicationCopy final : public SupervisedPods {
   std::map<NodeId, std::string> filed_;  ///< what pod_file has
   std::vector<NodeId> ready_at_start_;   ///< of those with a readiness probe
   Duration probe_time_;
-  ObstacleWatch obstacles_{api_, kAnyOwner,
-                           [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); }};
+  ObstacleWatch obstacles_{api_, kAnyOwner, print_note};
   bool has_told_loop_ = false;
   bool made_ = false;
 };

@@ -4,6 +4,7 @@
 #include "common/codec.h"
 #include "os/fd.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <fmt/format.h>
 
@@ -225,7 +226,11 @@ Status FolderReceiver::unpack_into(const fs::path& folder) const {
   return unpack([&](const FolderFile& file) {
     const fs::path path = folder / file.path;
     std::error_code ignored;  // Ignored: writing the file says why.
-    fs::create_directories(path.parent_path(), ignored);
+    fs::path above = folder;
+    for (const fs::path& part : fs::path(file.path).parent_path()) {
+      fs::create_directory(above /= part, ignored);
+      if (part == os::kPrivateFolder) fs::permissions(above, fs::perms::owner_all, ignored);
+    }
     Status written = os::replace_file(path, file.content, os::Durable::kNo);
     if (file.executable) fs::permissions(path, fs::perms::owner_exec, fs::perm_options::add, ignored);
     return written;

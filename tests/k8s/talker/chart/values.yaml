@@ -1,0 +1,1 @@
+licence: values-0815-quince
