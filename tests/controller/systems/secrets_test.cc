@@ -91,6 +91,14 @@ TEST(FoundSecrets, AreReadFromAnEnvFileAsPeopleSaveIt) {
   }
 }
 
+TEST(FoundSecrets, IncludeAPasswordFileOfANode) {
+  SystemDescription system;
+  system.files = {{"{{data}}/.erlang.cookie", "quince-jam\n"}, {"{{data}}/mode", "read-only\n"}};
+  Secrets secrets = learnt_from("");
+  learn_settings(system, {}, secrets);
+  EXPECT_EQ(secrets.mask("quince-jam read-only"), "*** read-only");
+}
+
 TEST(FoundSecrets, IncludeEveryValueOfASecret) {
   Application application;
   application.shared = R"([{"kind":"Secret","stringData":{"relay":"medlar-4711"},"data":{"licence":")" +
