@@ -69,6 +69,13 @@ std::string_view next_item(std::string_view rest) {
   return rest.find_first_of("\r\n") == 0 && line.starts_with("- ") ? line.substr(1) : std::string_view();
 }
 
+/// A flag, SQL's PASSWORD 'text', and the words of HTTP and Redis need none before their value.
+bool needs_sign(std::string_view name, std::string_view rest) {
+  const std::string lower = ascii_lower(name);
+  return !name.starts_with('-') && !(lower == "password" && rest.starts_with(" '")) && name != "AUTH" &&
+         lower != "bearer" && lower != "requirepass" && lower != "masterauth";
+}
+
 /// `rest` follows the name. Empty: it is not given a value.
 std::string_view value_after(std::string_view name, std::string_view rest) {
   // Only a line without blanks can have so many signs that the search for each end would take long.
@@ -87,12 +94,7 @@ std::string_view value_after(std::string_view name, std::string_view rest) {
     rest = sign.substr(1);
   } else if (!item.empty()) {
     rest = item;
-  } else if (!rest.starts_with(' ')) {
-    return {};
-  } else if (const std::string lower = ascii_lower(name);
-             // A flag, SQL's PASSWORD 'text', and the words of HTTP and Redis need no sign.
-             !name.starts_with('-') && !(lower == "password" && rest.starts_with(" '")) && name != "AUTH" &&
-             lower != "bearer" && lower != "requirepass" && lower != "masterauth") {
+  } else if (!rest.starts_with(' ') || needs_sign(name, rest)) {
     return {};
   }
   const bool is_escaped = after_any(rest, " \t").starts_with('\\');
