@@ -273,7 +273,7 @@ class Campaign {
     if (connection->workload_shortfall) real_.unsent_final = connection->workload_shortfall();
     if (plan.is_inspected) inspect(loop->workload());
     real_.missing_logs = options_.system->keep_logs(plan, folders_, *cluster_);
-    const Status calls_saved = save_file_calls();
+    Status calls_saved = save_file_calls();
     for (const std::string& left : cluster_->stop()) observer_.note(NoteKind::kCleanup, left);
     round_logs_.count_lines();
     // Ignored: the logs then have no times.
@@ -404,7 +404,7 @@ class Campaign {
   std::optional<Op> control_damage(const report::ReportInput& input, const verdict::Decision& decision) {
     if (decision.verdict == report::RunVerdict::kInvalid) return std::nullopt;
     const auto keep_alive = [&] { recorder_->progress(summary_.progress, os::monotonic_now()); };
-    const std::optional<Op> line =
+    std::optional<Op> line =
         verdict::control_damage({options_.plan, input.history, input.info}, [&](Plan plan) {
           return play_control(options_, std::move(plan), run_.path(), observer_, keep_alive);
         });
