@@ -1,5 +1,5 @@
 ordeal_library(env_core
-  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h replica_end.h
+  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h own_machine.h print_note.h replica_end.h
           application/other_entries.h application/outside_hosts.h application/start_watch.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/run_queue.h
@@ -55,7 +55,7 @@ ordeal_library(env_k8s
           k8s/api/workloads.cc k8s/cluster/change_log.cc k8s/cluster/change_setup.cc k8s/cluster/service_load.cc
           k8s/api/pod_exec.cc k8s/objects/build_check.cc
   DEPS ordeal::env_core
-  PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ordeal_libarchive)
+  PRIVATE_DEPS ordeal::os_json ordeal::os_sealed_box ordeal::os_sha256 ordeal::os_version ordeal::timeline CURL::libcurl Boost::json ordeal::yaml ordeal_libarchive)
 
 ordeal_library(env_ssh
   HEADERS ssh/link_check.h ssh/login_script.h ssh/machine_cluster.h ssh/machines.h ssh/payload.h ssh/place.h ssh/session.h ssh/settings.h
