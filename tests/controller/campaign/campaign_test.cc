@@ -82,7 +82,11 @@ TEST_P(CampaignLibrary, ReturnsAViolationAsData) {
   EXPECT_EQ(result->info.environment, GetParam());
   EXPECT_EQ(result->verdict.verdict, report::RunVerdict::kInvalid);
   const report::Headline& headline = result->verdict.headline;
-  EXPECT_EQ(headline.kind, "stale read");
+  // Real nodes may give the old value before the new one is acknowledged. The history then cannot tell which
+  // it is.
+  EXPECT_THAT(headline.kind,
+              testing::AnyOf("stale read",
+                             GetParam() == std::string("sim") ? "stale read" : "stale read or lost write"));
   EXPECT_THAT(headline.text, HasSubstr(node_name(headline.node)));
 
   // The history holds the very read that the headline names.
