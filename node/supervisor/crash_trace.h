@@ -4,6 +4,7 @@
 // program ended with that runtime's own exit code. The supervisor applies this to the logs that it keeps, and
 // the controller to the output that the programs share with the supervisor.
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -26,9 +27,14 @@ class CrashTrace {
   [[nodiscard]] std::string message_for(int exit_code) const;
 
  private:
+  void read_python(std::string_view line);
+
   std::string go_message_;  ///< It counts only once a stack has followed.
   std::string go_;
   std::string rust_;
+  std::string uncaught_;  ///< of Python, Node.js or Java
+  std::string node_error_;
+  enum class Python : std::uint8_t { kNone, kFirstFrame, kUncaught } python_ = Python::kNone;
 };
 
 }  // namespace ordeal::supervisor

@@ -147,11 +147,26 @@ TEST_F(SupervisedSystem, AServerBehindALauncherIsAskedToStopAndItsCrashIsNoted) 
 TEST_F(SupervisedSystem, AStopIsACrashOnlyWithATraceAfterTheSignalAndItsExitCode) {
   const std::string go = directory_.write("go", "panic: closed\n\ngoroutine 18 [running]:\nmain.main()\n");
   const std::string rust = directory_.write("rust", "thread 'main' panicked at a.rs:1:2:\nclosed\n");
-  for (const auto& [answer, how] : {std::pair("cat " + go + "; exit 2", "exit code 2"),
-                                    {"cat " + rust + "; exit 101", "exit code 101"},
-                                    {"cat " + go + "; exit 1", "signal 15"},
-                                    {"echo fatal error: canceled; exit 2", "signal 15"},
-                                    {"exit 2", "signal 15"}}) {
+  const auto python = [&](const std::string& frame, const std::string& error) {
+    return directory_.write(frame.substr(1, 3) + error,
+                            "Traceback (most recent call last):\n  File \"a.py\", line 9, in " + frame +
+                                "\n    close()\n" + error + "\n");
+  };
+  const std::string java = directory_.write("java", "Exception in thread \"main\" java.lang.Error\n");
+  const std::string node =
+      directory_.write("node", "TypeError: closed\n    at a.js:1:2\n\nNode.js v20.1.0\n");
+  for (const auto& [answer, how] :
+       {std::pair("cat " + go + "; exit 2", "exit code 2"),
+        {"cat " + python("<module>", "KeyError") + "; exit 1", "exit code 1"},
+        {"cat " + python("<module>", "KeyboardInterrupt") + "; exit 1", "signal 15"},
+        {"cat " + python("stop", "KeyError") + "; exit 1", "signal 15"},
+        {"cat " + java + "; exit 1", "exit code 1"},
+        {"cat " + node + "; exit 1", "exit code 1"},
+        {"cat " + node + "; exit 3", "signal 15"},
+        {"cat " + rust + "; exit 101", "exit code 101"},
+        {"cat " + go + "; exit 1", "signal 15"},
+        {"echo fatal error: canceled; exit 2", "signal 15"},
+        {"exit 2", "signal 15"}}) {
     std::filesystem::remove(path("up"));
     start(R"({"folder": "DIR", "processes": [{"name": "one", "log": "DIR/one.log", "command": ["sh", "-c",
       "cat go; trap ')" +
