@@ -63,6 +63,7 @@ class Agents final : public FaultInjector {
     std::set<NodeId> lapsed;                       ///< where it let go by itself; told
     std::map<NodeId, std::string> bodies = {};     ///< what the agents were asked for
     MonotonicTime active_since = {};               ///< when its agents had injected it
+    std::map<NodeId, CpuPeriods> periods = {};     ///< of a limit that the runtime sets, at its first probe
   };
   /// Whether a node is there. Without a runtime it always is.
   struct Presence {
@@ -151,7 +152,7 @@ class Agents final : public FaultInjector {
   Async<Status> settle_conditions(std::vector<NodeId> nodes);
   Async<Nothing> settle_in_turn(NodeId node, std::map<NodeId, Status>& results);
   Async<Status> settle(NodeId node);
-  Async<Probed> probe_cpu(std::vector<NodeId> nodes);
+  Async<Probed> probe_cpu(FaultId fault, Duration limit);
   Async<std::vector<Result<ProcessState>>> look_at_processes(FaultId fault, std::vector<NodeId> nodes);
 
   /// Remembers the nodes that the known faults may have taken down, before the final heal forgets those

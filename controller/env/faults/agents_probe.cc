@@ -69,7 +69,7 @@ Async<Agents::Probed> Agents::probe_in_force(FaultId fault) {
       [&](const PauseFault&) { return probe_processes(fault, true); },
       [&](const OneOf<TransferFault, MembersFault> auto&) { return probe_cluster(known.spec); },
       [&](const CpuFault&) {
-        return is_for_runtime(known.spec) ? probe_cpu(known.nodes) : probe_states(fault);
+        return is_for_runtime(known.spec) ? probe_cpu(fault, kInForceLimit) : probe_states(fault);
       },
       [&](const RemoteFault&) { return probe_states(fault); },
       [&](const ReportedByAgent auto&) { return probe_states(fault); });
@@ -275,9 +275,14 @@ Async<Agents::Probed> Agents::look_at_links(std::map<Cut, PacketFault> expected,
 
 Async<Value> Agents::read_totals(FaultId fault) {
   const auto it = faults_.find(fault);
-  if (it == faults_.end() || it->second.stage != Stage::kInForce || is_for_runtime(it->second.spec) ||
-      !has_totals(it->second.spec))
+  if (it == faults_.end() || it->second.stage != Stage::kInForce || !has_totals(it->second.spec))
     co_return Value();
+  if (is_for_runtime(it->second.spec)) {
+    if (!std::holds_alternative<CpuFault>(it->second.spec)) co_return Value();
+    // A container that has restarted counts anew, so it has no totals.
+    Probed counted = co_await probe_cpu(fault, Duration());
+    co_return counted.wrong.empty() ? std::move(counted.measured) : Value();
+  }
   Probed states = co_await probe_states(fault, Duration());
   co_return std::move(states.measured);
 }

@@ -85,9 +85,10 @@ Async<Status> Agents::settle(NodeId node) {
 }
 
 /// The kernel counts periods only while there is a limit, and the node runs.
-Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
-  const MonotonicTime deadline = os::monotonic_now() + kInForceLimit;
-  std::map<NodeId, CpuPeriods> first;
+Async<Agents::Probed> Agents::probe_cpu(FaultId fault, Duration limit) {
+  const MonotonicTime deadline = os::monotonic_now() + limit;
+  const std::vector<NodeId> nodes = faults_.at(fault).nodes;
+  std::map<NodeId, CpuPeriods> first = faults_.at(fault).periods;
   for (;;) {
     Probed probed;
     Value::Map measured;
@@ -103,6 +104,7 @@ Async<Agents::Probed> Agents::probe_cpu(std::vector<NodeId> nodes) {
       measured.emplace(node_name(node), Value::Map{{"periods", seen->periods - before.periods},
                                                    {"held", seen->held - before.held}});
     }
+    if (const auto known = faults_.find(fault); known != faults_.end()) known->second.periods = first;
     probed.measured = std::move(measured);
     if (probed.wrong.empty() || os::monotonic_now() >= deadline) co_return probed;
     co_await alarms_.at(os::monotonic_now() + kProbeAgain);

@@ -39,12 +39,21 @@ struct FakeRuntime : NodeRuntime {
     last.node = kLeaves;
     co_return last;
   }
+  bool carries_out(const FaultSpec& spec) const override {
+    return std::holds_alternative<CpuFault>(spec) || NodeRuntime::carries_out(spec);
+  }
+  Async<Status> limit_cpu(Transport&, NodeId, double) override { co_return Status(); }
+  Async<Result<CpuPeriods>> count_periods(Transport&, NodeId) override {
+    ++periods.periods;
+    co_return periods;
+  }
   std::optional<MonotonicTime> started_unasked(NodeId) const override { return started; }
   Duration return_limit() const override { return {}; }
   std::vector<NodeId> take_lost() override { return std::exchange(lost, {}); }
 
   Condition condition = Condition::kRunning;
   std::uint64_t starts = 1;
+  CpuPeriods periods{100, 50};
   std::optional<MonotonicTime> started;
   Status refusal;
   std::deque<Endpoint> places;  ///< one for each question, the last for ever
@@ -128,6 +137,19 @@ class NodesThatReturn : public testing::Test {
                  [this](const std::string& note) { notes.push_back(note); }},
                 &runtime};
 };
+
+TEST_F(NodesThatReturn, TheHealOfALimitSaysHowOftenItHasThrottled) {
+  CpuFault limit;
+  limit.nodes = {kLeaves};
+  limit.share = 10;
+  for (const int held : {0, 7}) {
+    verified(ApplyFault{FaultId(1 + held), limit});
+    runtime.periods.held += held;
+    const Value measured = verified(RemoveFault{FaultId(1 + held)});
+    ASSERT_NE(measured.find("totals"), nullptr);
+    EXPECT_EQ(*measured.find("totals")->find("n2")->find("held"), Value(held));
+  }
+}
 
 TEST_F(NodesThatReturn, KillsAndPausesAreLeftToTheRuntime) {
   verified(ApplyFault{FaultId(1), PauseFault{{kLeaves}}});
