@@ -62,6 +62,19 @@ inline void json_fields(JsonFields& json, ServiceLoss& loss) {
   json.field_if_set("cut", loss.cut);
 }
 
+/// A Service that answered before the change, and not after it.
+struct SilentService {
+  std::string name;
+  std::string error;
+  bool withdrawn = false;  ///< no Service has its address and port any more
+};
+
+inline void json_fields(JsonFields& json, SilentService& service) {
+  json.field("name", service.name);
+  json.field("error", service.error);
+  json.field_if_set("withdrawn", service.withdrawn);
+}
+
 struct ChangeFacts {
   std::vector<ChangeFact> facts;
   /// The change itself. Before and after it, Ordeal prepares and restores the copy. 0: the end of the heal.
@@ -71,8 +84,7 @@ struct ChangeFacts {
   std::int64_t sent_new = 0;     ///< and the later ones
   std::int64_t sent_kept = 0;
   std::vector<ServiceLoss> losses;
-  /// A sentence for each Service that answered before the change, and not within expect.recovery after it.
-  std::vector<std::string> silent = {};
+  std::vector<SilentService> silent = {};
   std::string why_unsent;   ///< why there was no such load, or why it broke off
   bool supervised = false;  ///< a program that was stopped was not process 1
   bool rejected = false;    ///< the API server called an object of the next release invalid

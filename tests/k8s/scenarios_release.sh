@@ -89,6 +89,9 @@ dead_service() {
   changes 'fault: upgrade, set: {version: 2, targetPort: 9090}'
   sed -i 's/recovery: 30s/recovery: 10s, lossless: false/' plan.yaml
   accused 'the Service web at .* served no new connection' "${lifecycle[@]}" --plan plan.yaml
+  sed -i 's/targetPort: 9090/servicePort: 80/' plan.yaml
+  verdict_is 0 "${lifecycle[@]}" --plan plan.yaml
+  says 'withdrew the Service web'
 }
 
 # Neither a pod of a rollout nor a hook gets out, and the user's own release notices nothing.

@@ -1,5 +1,6 @@
 #include "controller/verdict/release/change_words.h"
 
+#include "common/duration.h"
 #include "common/user_text.h"
 
 #include <fmt/format.h>
@@ -68,8 +69,13 @@ std::string ChangeWords::absence() const {
                      milliseconds(change_.change->away_ms).seconds());
 }
 
-std::string ChangeWords::silence(const std::string& fact) const {
-  return fmt::format("after {}, {}", name_, terminal_text(fact, 400));
+std::string ChangeWords::silence(const SilentService& service, Duration limit) const {
+  const std::string name = terminal_text(service.name, 200);
+  if (service.withdrawn)
+    return fmt::format("whether clients find the new address, because {} withdrew the Service {}", name_,
+                       name);
+  return fmt::format("after {}, the Service {} served no new connection for {} ({})", name_, name,
+                     print_duration(limit), terminal_text(service.error, 200));
 }
 
 std::string ChangeWords::beginning(const ChangeLoss* first_loss) const {

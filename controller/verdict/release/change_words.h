@@ -20,8 +20,7 @@ class ChangeWords {
   [[nodiscard]] std::string failure(bool is_rejected) const;
   /// Says for how long it left no pod ready.
   [[nodiscard]] std::string absence() const;
-  /// `fact` is one of ChangeFacts::silent.
-  [[nodiscard]] std::string silence(const std::string& fact) const;
+  [[nodiscard]] std::string silence(const SilentService& service, Duration limit) const;
   /// Says when it began, and when it lost its first request if `first_loss` is given.
   [[nodiscard]] std::string beginning(const ChangeLoss* first_loss = nullptr) const;
   /// Says which loads lost how many requests. Requires: some were lost.

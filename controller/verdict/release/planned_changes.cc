@@ -99,11 +99,13 @@ class ChangeJudge {
     const FaultRecord& fault = change.fault;
     const Duration end = end_of_change(change, facts_.history);
     const Duration from = std::max(fault.asked, end - facts_.plan.expect_recovery);
-    for (const std::string& silence : change.causes.measured().silent) {
-      const std::string text = change.words.silence(silence);
-      if (losses_.meets_other_fault(fault, from, end)) {
+    for (const SilentService& service : change.causes.measured().silent) {
+      const std::string text = change.words.silence(service, facts_.plan.expect_recovery);
+      if (service.withdrawn) {
+        decision_.unchecked.push_back({"service-withdrawn", text});
+      } else if (losses_.meets_other_fault(fault, from, end)) {
         decision_.vacuous.emplace_back("change-unfinished", text + ", but another fault was active");
-      } else if (stalls_.disturb(from, end) && silence.ends_with("(timeout)")) {
+      } else if (stalls_.disturb(from, end) && service.error == "timeout") {
         excuse(fault, text);
       } else {
         Witness witness;

@@ -38,7 +38,7 @@ class ChangeLog {
   /// The Services that served a new connection before the change, and none from `since` on, with their last
   /// errors. A kept connection may outlive what leads to it, so it shows nothing.
   [[nodiscard]] std::map<std::size_t, std::string> silent_since(MonotonicTime since) const;
-  void add_silent(std::string text) { facts_.silent.push_back(std::move(text)); }
+  void add_silent(SilentService service) { facts_.silent.push_back(std::move(service)); }
   [[nodiscard]] const ChangeFacts& facts() const { return facts_; }
 
  private:

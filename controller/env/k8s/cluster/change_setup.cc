@@ -6,11 +6,12 @@
 // So a copy that has both gets the real pods for the time of a change. The verdict does not count what
 // these further rollouts lose.
 
-#include "common/duration.h"
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/cluster/change.h"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 namespace ordeal::env::k8s {
 
@@ -67,14 +68,19 @@ Async<Nothing> PlannedChange::begin_measuring() {
 Async<Nothing> PlannedChange::await_services() {
   const ServiceLoad& load = release_.service_load();
   const MonotonicTime since = os::monotonic_now();
-  const auto is_waiting = [&] {
-    return has_ended() && wants_load() && load.problem().empty() && !log_.silent_since(since).empty();
+  const auto is_asking = [&] { return has_ended() && wants_load() && load.problem().empty(); };
+  if (!is_asking()) co_return Nothing();
+  const Result<std::string> listed = co_await api_.ask("GET", "services");
+  const json::value services = read_json(listed.ok() ? *listed : "");
+  const auto is_withdrawn = [&](const auto& silent) {
+    return listed.ok() && !load.is_offered(silent.first, services);
   };
-  while (is_waiting() && os::monotonic_now() < since + load.recovery()) co_await api_.pause(milliseconds(50));
-  if (!is_waiting()) co_return Nothing();
-  for (const auto& [service, error] : log_.silent_since(since))
-    log_.add_silent(fmt::format("the Service {} served no new connection for {} ({})", load.name_of(service),
-                                print_duration(load.recovery()), error));
+  while (is_asking() && !std::ranges::all_of(log_.silent_since(since), is_withdrawn) &&
+         os::monotonic_now() < since + load.recovery())
+    co_await api_.pause(milliseconds(50));
+  if (!is_asking()) co_return Nothing();
+  for (const auto& silent : log_.silent_since(since))
+    log_.add_silent({load.name_of(silent.first), silent.second, is_withdrawn(silent)});
   co_return Nothing();
 }
 

@@ -1,6 +1,7 @@
 #include "controller/env/k8s/cluster/service_entry.h"
 
 #include "common/route_errors.h"
+#include "common/text_parts.h"
 #include "controller/env/k8s/api/json.h"
 #include "controller/env/k8s/api/pod_spec.h"
 #include "os/clocks.h"
@@ -25,6 +26,14 @@ std::string selector_of_slices(const std::map<WorkloadName, std::string>& servic
   std::set<std::string> names;
   for (const auto& [workload, name] : services) names.insert(name);
   return fmt::format("{} in ({})", kServiceNameLabel, fmt::join(names, ","));
+}
+
+/// Clients of a headless Service connect to the pod's own port, `target`.
+std::string address_of(const json::value& service, const json::value& offered, std::int64_t target) {
+  const std::string own = text_at(service, "/spec/clusterIP");
+  if (own != "None") return fmt::format("{}:{}", own, number_at(offered, "/port"));
+  return fmt::format("{}.{}.svc:{}", text_at(service, "/metadata/name"),
+                     text_at(service, "/metadata/namespace"), target);
 }
 
 }  // namespace
@@ -70,13 +79,21 @@ std::string find_service_address(const json::value& services, const json::value&
           text_at(offered, "/protocol") != "TCP" || (port != 0 && target != port))
         continue;
       best = rank_of_service(service);
-      const std::string own = text_at(service, "/spec/clusterIP");
-      address = own == "None" ? fmt::format("{}.{}.svc:{}", text_at(service, "/metadata/name"),
-                                            text_at(service, "/metadata/namespace"), target)
-                              : fmt::format("{}:{}", own, number_at(offered, "/port"));
+      address = address_of(service, offered, target);
     }
   }
   return address;
+}
+
+bool offers_address(const json::value& services, const std::string& address) {
+  const auto port = to_number<std::int64_t>(address.substr(address.rfind(':') + 1)).value_or(0);
+  return std::ranges::any_of(list_at(services, "/items"), [&](const json::value& service) {
+    return std::ranges::any_of(list_at(service, "/spec/ports"), [&](const json::value& offered) {
+      // Only a pod knows the number of a named port.
+      const json::value& target = part_at(offered, "/targetPort");
+      return address == address_of(service, offered, target.is_string() ? port : number_at(target, ""));
+    });
+  });
 }
 
 void ServiceRoutes::update(const std::set<End>& ready, MonotonicTime now) {

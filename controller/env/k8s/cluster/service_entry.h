@@ -21,6 +21,9 @@ namespace ordeal::env::k8s {
 [[nodiscard]] std::string find_service_address(const boost::json::value& services,
                                                const boost::json::value& pod, std::int64_t port);
 
+/// Whether one of these Services still has such an address.
+[[nodiscard]] bool offers_address(const boost::json::value& services, const std::string& address);
+
 /// Which addresses a Service has, and which of them gets the next request. Pure.
 class ServiceRoutes {
  public:

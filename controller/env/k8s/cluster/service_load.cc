@@ -38,7 +38,7 @@ std::string service_words(const json::value& services, const std::string& addres
 /// The arguments of `ordeal` for the clients. `names` gets those of their Services.
 Result<std::vector<std::string>> load_arguments(Api& api, const ClusterOptions& options,
                                                 const std::vector<std::string>& entries,
-                                                std::vector<std::string>& names) {
+                                                std::map<std::string, std::string>& names) {
   const std::map<std::string, std::string>& given = options.system.request_options;
   const Result<std::uint64_t> port = parse_whole_number(given.contains("port") ? given.at("port") : "0");
   const Result<json::value> services = port.ok() ? api.get("services") : port.error();
@@ -53,7 +53,7 @@ Result<std::vector<std::string>> load_arguments(Api& api, const ClusterOptions& 
       "http-system", "load", fmt::format("timeout_ms={}", options.plan->client.operation_timeout.ms())};
   for (const std::string& address : addresses) {
     words.push_back("to=" + address);
-    names.push_back(service_words(*services, address));
+    names[address] = service_words(*services, address);
   }
   for (const auto& [name, value] : given) words.push_back(fmt::format("{}={}", name, value));
   return words;
@@ -153,7 +153,14 @@ Status ServiceLoad::start_pod(Api& api, const Settings& settings, std::vector<st
 }
 
 std::string ServiceLoad::name_of(std::size_t service) const {
-  return service < names_.size() ? names_[service] : "of an entry";
+  return service < names_.size() ? std::next(names_.begin(), static_cast<std::ptrdiff_t>(service))->second
+                                 : "of an entry";
+}
+
+bool ServiceLoad::is_offered(std::size_t service, const json::value& services) const {
+  if (service >= names_.size()) return true;
+  const std::string& address = std::next(names_.begin(), static_cast<std::ptrdiff_t>(service))->first;
+  return offers_address(services, address);
 }
 
 void ServiceLoad::remove_pod(Api& api) const {

@@ -9,6 +9,7 @@
 #include "os/fd.h"
 #include "os/process.h"
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -44,6 +45,8 @@ class ServiceLoad {
   [[nodiscard]] const std::string& problem() const { return problem_; }
   /// Such as "web at 10.96.0.7:80".
   [[nodiscard]] std::string name_of(std::size_t service) const;
+  /// Whether this list of Services still has its address and port.
+  [[nodiscard]] bool is_offered(std::size_t service, const boost::json::value& services) const;
   /// How long a Service may take to answer again after a change.
   [[nodiscard]] Duration recovery() const { return recovery_; }
 
@@ -54,7 +57,7 @@ class ServiceLoad {
 
   const std::string run_;
   std::string problem_ = "the plan has no planned change";
-  std::vector<std::string> names_;
+  std::map<std::string, std::string> names_;  ///< by address, which is also the order of their numbers
   Duration recovery_;
   std::optional<os::Process> process_;
   os::Fd socket_;

@@ -58,6 +58,13 @@ TEST(Services, LeadToThePortOfTheEntryByItsNumberOrItsName) {
   EXPECT_EQ(find(headless), "web.shop.svc:8080");
   EXPECT_EQ(find(headless + "," + service("10.0.0.1", "web", R"("http")")), "10.0.0.1:80");
   EXPECT_EQ(find(service("10.0.0.2", "web", "9090") + "," + service("10.0.0.3", "db", "8080")), "");
+
+  const json::value later =
+      json::parse(R"({"items":[)" + headless + "," + service("10.0.0.1", "other", "9090") + "]}");
+  for (const char* kept : {"10.0.0.1:80", "web.shop.svc:8080"})
+    EXPECT_TRUE(offers_address(later, kept)) << kept;
+  for (const char* withdrawn : {"10.0.0.1:81", "10.0.0.2:80", "web.shop.svc:8081", "old.shop.svc:8080"})
+    EXPECT_FALSE(offers_address(later, withdrawn)) << withdrawn;
 }
 
 TEST(Workloads, OnlyADeploymentRolls) {

@@ -12,6 +12,7 @@ resolveOnce: false
 leak: 0                 # KiB that each failed call to the back end keeps
 minAvailable: 1         # the number of replicas blocks each drain
 placement: spread       # together: all replicas on one machine
+servicePort: 8080
 targetPort: 8080        # any other port is closed
 version: 1
 migration: "true"       # what the hook of an upgrade runs

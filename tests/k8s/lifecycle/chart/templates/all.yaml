@@ -12,7 +12,7 @@ data: {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}
 apiVersion: v1
 kind: Service
 metadata: {name: web}
-spec: {type: NodePort, ports: [{port: 8080, targetPort: {{ .Values.targetPort }}}], selector: {app: web}}
+spec: {type: NodePort, ports: [{port: {{ .Values.servicePort }}, targetPort: {{ .Values.targetPort }}}], selector: {app: web}}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
