@@ -4,8 +4,8 @@
 #include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
 #include "controller/clients/program_client.h"
+#include "controller/env/credentials.h"
 #include "controller/report/headline/subject.h"
-#include "controller/systems/credentials.h"
 #include "os/files.h"
 
 #include <algorithm>

@@ -1,12 +1,12 @@
 ordeal_library(env_core
-  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h own_machine.h print_note.h replica_end.h
+  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h credentials.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h own_machine.h print_note.h replica_end.h
           application/other_entries.h application/outside_hosts.h application/start_watch.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/run_queue.h
           faults/agent_injector.h faults/agents.h faults/cluster_state.h faults/link_probe.h faults/runtime.h
           driver/file_call_watch.h driver/listener_effects.h wire/file_call_wire.h local/local.h private_folders.h
           wire/agent_wire.h wire/async.h wire/line_channel.h wire/node_wire.h wire/own_address.h wire/reach.h wire/transport.h
-  SOURCES addresses.cc application/application.cc bad_access.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
+  SOURCES credentials.cc addresses.cc application/application.cc bad_access.cc beside.cc cluster.cc doctor.cc fault_support.cc namespaces.cc replica_end.cc
           application/other_entries.cc application/outside_hosts.cc application/start_watch.cc
           container/archive.cc container/caretaker.cc container/image.cc container/run_owner.cc
           driver/counter_reader.cc driver/driver.cc driver/http_contact.cc driver/run_queue.cc

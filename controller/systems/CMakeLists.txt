@@ -1,7 +1,7 @@
 add_subdirectory(http)
 
 ordeal_library(systems
-  HEADERS catalog.h credentials.h holder_process.h holders.h secrets.h system_under_test.h
+  HEADERS catalog.h holder_process.h holders.h secrets.h system_under_test.h
           application/compose_file.h application/compose_keys.h application/kubernetes_objects.h application/read_application.h
           application/entries.h application/json_changes.h application/kubernetes_changes.h application/outlines.h
           builtin/builtin_system.h builtin/ordeal_system.h
@@ -10,7 +10,7 @@ ordeal_library(systems
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/node_stops.h external/node_task.h external/system_programs.h
           commands/command_setup.h commands/command_settings.h commands/component_command.h commands/preparation.h application/system_components.h maelstrom/maelstrom_system.h
-  SOURCES catalog.cc credentials.cc holder_process.cc holders.cc secrets.cc
+  SOURCES catalog.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
           external/description.cc external/fault_keys.cc external/guest_keys.cc external/known_keys.cc external/node_keys.cc external/search_keys.cc
           external/workload_keys.cc external/words.cc

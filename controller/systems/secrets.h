@@ -1,9 +1,9 @@
 #pragma once
 // The secrets of a run, and their removal from any text that the run stores or prints. A secret is declared
-// by its system, or is found (credentials.h).
+// by its system, or is found (controller/env/credentials.h).
 
 #include "common/op.h"
-#include "controller/systems/credentials.h"
+#include "controller/env/credentials.h"
 
 #include <bitset>
 #include <cstddef>
@@ -21,12 +21,10 @@ using SecretValues = std::map<std::string, std::string>;
 
 class Secrets {
  public:
-  /// A shorter value would occur in any log by chance, and its masks would give it away.
-  static constexpr std::size_t kBytesMin = 4;
+  static constexpr std::size_t kBytesMin = kSecretBytesMin;
   static constexpr std::size_t kBytesMax = std::size_t{64} * 1024;
-  static constexpr std::string_view kMask = "***";
-  /// The mask in a file, because kMask is not valid YAML.
-  static constexpr std::string_view kRedacted = "REDACTED";
+  static constexpr std::string_view kMask = kSecretMask;
+  static constexpr std::string_view kRedacted = kSecretMaskInFiles;
 
   /// It masks only the declared values.
   Secrets() = default;

@@ -12,6 +12,7 @@ import sys
 import tempfile
 import time
 import unittest
+import unittest.mock
 import xml.dom.minidom
 
 import test_main
@@ -188,6 +189,12 @@ class Protocol(Case):
     def test_logs(self):
         self.check("plain", "-w echo --log-stderr --log-net-send --log-net-recv", 0,
                    r'\nsend .*"init"', r'\nrecv .*"echo_ok"', r'\nn0: .*"echo"')
+
+    def test_a_node_gets_no_credential_of_the_shell(self):
+        variables = {"DEPLOY_TOKEN": "quince", "DATABASE": "postgres://app:quince@db/app", "LOG_LEVEL": "pear"}
+        with unittest.mock.patch.dict(ENVIRONMENT, variables):
+            output = self.check("variables", "-w echo --log-stderr", 0, "pear")
+        self.assertNotIn("quince", output)
 
     def test_names(self):
         flags = f"--bin {ODD} plain -w unique-ids --time-limit 1 --rate 50"

@@ -3,7 +3,7 @@
 #include "checkers/detail_members.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/systems/credentials.h"
+#include "controller/env/credentials.h"
 #include "controller/systems/external/system_secrets.h"
 #include "os/files.h"
 #include "os/process.h"

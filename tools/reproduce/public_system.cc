@@ -3,7 +3,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/systems/credentials.h"
+#include "controller/env/credentials.h"
 #include "controller/systems/external/system_secrets.h"
 #include "os/files.h"
 #include "tools/reproduce/redactor.h"

@@ -2,7 +2,7 @@
 
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/systems/credentials.h"
+#include "controller/env/credentials.h"
 
 #include <algorithm>
 #include <regex>

@@ -1,6 +1,7 @@
 #include "controller/env/pipes/node_program.h"
 
 #include "common/user_text.h"
+#include "controller/env/credentials.h"
 #include "os/pipe.h"
 #include "os/process.h"
 #include "os/spawn.h"
@@ -52,8 +53,10 @@ std::string why_not_executable(const std::string& path) {
 std::vector<std::string> environment_with(const std::string& data_folder, std::vector<std::string> defaults) {
   std::vector<std::string> environment = {"ORDEAL_DATA=" + data_folder};
   for (char** entry = environ; *entry != nullptr; ++entry) {
-    if (!std::string_view(*entry).starts_with("ORDEAL_DATA=")) environment.emplace_back(*entry);
     const std::string_view name(*entry, std::strcspn(*entry, "="));
+    // A CI job has its own tokens among the variables, and a node's log is stored as it is.
+    const bool is_secret = names_credential(name) || !find_credentials(*entry, Syntax::kOutput).empty();
+    if (name != "ORDEAL_DATA" && !is_secret) environment.emplace_back(*entry);
     std::erase_if(defaults,
                   [&](const std::string& other) { return other.substr(0, other.find('=')) == name; });
   }

@@ -24,7 +24,8 @@ namespace ordeal::env::pipes {
 class NodeProgram {
  public:
   /// It works in the temporary folder, and finds `data_folder` in the variable ORDEAL_DATA. Each of
-  /// `defaults` is NAME=VALUE, and counts unless this process has that variable.
+  /// `defaults` is NAME=VALUE, and counts unless this process has that variable. It gets no credentials of
+  /// this process.
   [[nodiscard]] static Result<std::unique_ptr<NodeProgram>> start(const std::vector<std::string>& command,
                                                                   const std::string& data_folder,
                                                                   std::vector<std::string> defaults = {});

@@ -4,9 +4,9 @@
 #include "common/byte_text.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/env/credentials.h"
 #include "controller/guesses/guesses.h"
 #include "controller/run/commands/command_terms.h"
-#include "controller/systems/credentials.h"
 
 #include <algorithm>
 

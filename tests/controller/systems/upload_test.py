@@ -126,6 +126,16 @@ class Search(UploadTest):
         self.assert_clean(output, self.upload())
 
 
+class Experiment(UploadTest):
+    def test_an_experiment_refuses_to_store_a_credential(self):
+        self.describe(options={"api_key": "none"})
+        self.write("speed.yaml", json.dumps({"version": 1, "name": "speed", "question": "Is it fast?",
+                                             "plan": {"system": ".", "time_limit": "1s"},
+                                             "checks": [{"measure": "p50", "most": "1s"}]}))
+        run = self.start("experiment", "toy/speed.yaml", "--set", "api_key=" + SECRET["option"])
+        self.assert_clean(self.finish(run, 254, "seems to be a credential"), self.top / "store")
+
+
 class Verdicts(FolderTest):
     def test_a_forbidden_line_is_found_behind_its_mask(self):
         self.write(".env", "DB_PASSWORD=%(dotenv)s\n" % SECRET)

@@ -2,7 +2,7 @@
 
 #include "tools/reproduce/redactor.h"
 
-#include "controller/systems/credentials.h"
+#include "controller/env/credentials.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

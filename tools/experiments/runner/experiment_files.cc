@@ -48,6 +48,13 @@ class PlanMaker {
                         "variable or the file that system.yaml names",
                         option));
     }
+    for (const auto& [option, value] : written.system.options) {
+      if (env::Secrets::by_form().mask_setting(option, value) != value)
+        return invalid_argument(
+            fmt::format("an experiment stores its settings, and the option '{}' seems to be a credential. "
+                        "Declare it as a secret in system.yaml, and pass its value in that variable",
+                        option));
+    }
     std::string& known = identities_[{made->plan.system.folder, made->plan.system.options}];
     const Result<std::string> identity =
         known.empty() ? campaign::system_identity(*made, /*with_version=*/true, file_) : known;

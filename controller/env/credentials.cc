@@ -1,8 +1,7 @@
-#include "controller/systems/credentials.h"
+#include "controller/env/credentials.h"
 
 #include "common/text_parts.h"
 #include "common/user_text.h"
-#include "controller/systems/secrets.h"
 
 #include <algorithm>
 #include <array>
@@ -156,8 +155,8 @@ bool is_placeholder(std::string_view value) {
   return !has_any(value, std::isalnum) || switches.contains(ascii_lower(value)) || is_variable || is_path ||
          is_in_brackets || is_name || value.starts_with("--") || value.starts_with(' ') ||
          value.ends_with(' ') || value.find("://") != std::string_view::npos ||
-         value.find("{{") != std::string_view::npos || value.starts_with(Secrets::kMask) ||
-         value == Secrets::kRedacted;
+         value.find("{{") != std::string_view::npos || value.starts_with(kSecretMask) ||
+         value == kSecretMaskInFiles;
 }
 
 /// The quote of the text that is open at the end of `line`. 0: there is none.
@@ -412,13 +411,13 @@ std::string mask_credentials(std::string_view text) {
   std::string masked;
   std::size_t done = 0;
   for (const auto& [name, value] : find_named_values(text)) {
-    if (value.size() < Secrets::kBytesMin) continue;
+    if (value.size() < kSecretBytesMin) continue;
     const auto begin = static_cast<std::size_t>(value.data() - text.data());
     const std::string_view last_word = value.substr(value.find_last_of(" =") + 1);
     const bool is_reference =
         value.starts_with('$') || last_word.starts_with('$') || last_word.starts_with("{{");
     if (begin < done || !names_credential(name) || is_reference) continue;
-    masked.append(text.substr(done, begin - done)).append(Secrets::kMask);
+    masked.append(text.substr(done, begin - done)).append(kSecretMask);
     done = begin + value.size();
   }
   return masked.append(text.substr(done));

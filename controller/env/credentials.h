@@ -2,12 +2,19 @@
 // Finds credentials that nobody has declared as secrets, by the words around them and by their form. It may
 // miss some, and it may take a harmless value for one. Pure.
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ordeal::env {
+
+/// A shorter value would occur in any log by chance, and its masks would give it away.
+inline constexpr std::size_t kSecretBytesMin = 4;
+inline constexpr std::string_view kSecretMask = "***";
+/// kSecretMask is not valid YAML.
+inline constexpr std::string_view kSecretMaskInFiles = "REDACTED";
 
 /// Whether a variable, a header or a member of this name may hold a credential.
 [[nodiscard]] bool names_credential(std::string_view name);
@@ -38,7 +45,7 @@ struct Credential {
 [[nodiscard]] std::vector<Credential> find_credentials(std::string_view text, Syntax syntax);
 
 /// For a real request or its reply, where more is at stake than in a log. It replaces the value of every name
-/// that may hold a credential with Secrets::kMask.
+/// that may hold a credential with kSecretMask.
 [[nodiscard]] std::string mask_credentials(std::string_view text);
 
 }  // namespace ordeal::env
