@@ -135,6 +135,7 @@ struct ControlPlan {
   std::optional<Duration> test_cut;  ///< the first run of `test` is ended after this time
   bool holds_load = false;           ///< for a backlog, as rounds do
   std::vector<NodeId> restarts;      ///< cleanly and in this order, after the last checks
+  bool empties = false;              ///< they restart together instead, with empty data folders
 
   friend bool operator==(const ControlPlan&, const ControlPlan&) = default;
 };

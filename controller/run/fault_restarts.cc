@@ -40,6 +40,17 @@ void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime 
   apply(due, std::move(kill), now, output, {{"restart", kWords.at(static_cast<std::size_t>(why))}});
 }
 
+void FaultRunner::restart_emptied(std::vector<NodeId> nodes, MonotonicTime now, RunOutput& output) {
+  has_restarted_cold_ = true;
+  DiskFault emptying;
+  emptying.nodes = std::move(nodes);
+  emptying.files = {"*"};
+  emptying.deleted = emptying.lasting = true;
+  output.steps.push_back("emptying the data folders of " + name_nodes(emptying.nodes));
+  apply({{"disk", "delete", ""}, Duration(), /*random=*/true}, std::move(emptying), now, output,
+        {{"restart", "read-cold"}});
+}
+
 void FaultRunner::note_struck(const FaultSpec& spec) {
   const bool may_lose = traits_of(spec).fate == NodeFate::kStopped || std::holds_alternative<DiskFault>(spec);
   for (const NodeId node : nodes_concerned(spec)) struck_[node] = struck_[node] || may_lose;

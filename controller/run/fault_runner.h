@@ -64,6 +64,8 @@ class FaultRunner {
   /// Ends the nodes' processes and starts them again, also after `stop`. That meets no expectation of the
   /// plan.
   void restart(std::vector<NodeId> nodes, Restart why, MonotonicTime now, RunOutput& output);
+  /// A cold restart that also deletes the nodes' files. It is only for a control's own copy.
+  void restart_emptied(std::vector<NodeId> nodes, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool is_restarting() const;
   /// The examiner has begun its cold reads, so the run's own checks are over and no exit accuses anybody.
   [[nodiscard]] bool has_restarted_cold() const { return has_restarted_cold_; }

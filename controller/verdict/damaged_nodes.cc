@@ -16,6 +16,7 @@
 #include "controller/run/examiner/served_share.h"
 #include "controller/run/parts.h"
 #include "controller/timeline/events.h"
+#include "node/protocols/catalog.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -206,6 +207,18 @@ std::string unserved_words(const RoundFacts& facts, const FaultRecord& damage) {
   return {};
 }
 
+/// Whether the fault's nodes must heal by themselves. That needs peers that serve.
+bool must_repair(const RoundFacts& facts, const FaultRecord& damage) {
+  const ProtocolRow* protocol = find_protocol(facts.plan.protocol);
+  if (!system_kind(facts.plan).takes_node_settings || protocol == nullptr || !protocol->powers.repairs)
+    return false;
+  // A folder that was rolled back keeps its id, and nobody repairs a node that is no longer a member.
+  const auto prevents_repair = [](const FaultRecord& fault) {
+    return fault.shape == "restore" || fault.kind == "members";
+  };
+  return std::ranges::none_of(facts.faults, prevents_repair) && !find_damage_outage(facts, damage);
+}
+
 }  // namespace
 
 std::optional<Op> control_damage(const RoundFacts& facts, const PlayControl& play) {
@@ -249,8 +262,20 @@ void judge_damage(const RoundFacts& facts, Decision& decision) {
   // A run that an older release has stored lacks the entry, and keeps its rounds.
   if (std::ranges::count(decision.unchecked, kDamageUnserved, &Unchecked::code) > 0) {
     for (const FaultRecord& fault : damage_faults(facts)) {
-      if (std::string why = unserved_words(facts, fault); !why.empty())
+      std::string why = unserved_words(facts, fault);
+      if (why.empty()) continue;
+      if (!must_repair(facts, fault)) {
         decision.doubts.push_back({fault.asked, std::move(why)});
+      } else if (std::ranges::count(decision.findings, "damage", &Finding::checker) == 0) {
+        why += ". Its peers served, so it had to repair itself";
+        FindingBuilder builder("damage");
+        const Duration overdue = fault.to(report::last_time(facts.history));
+        accuse(builder, "kind-not-recovered",
+               {{std::min(report::first_event_from(facts.history, overdue), facts.history.size() - 1),
+                 std::nullopt, why}},
+               why);
+        decision.findings.push_back(std::move(builder).finish(""));
+      }
     }
   }
   for (const std::size_t position : nemesis_lines(facts.history, kDamageControl)) {

@@ -119,6 +119,7 @@ class Judge {
       judge_quiet_time(*facts_, decision_);
       judge_commands(*facts_, decision_);
       judge_cold_losses(*facts_, decision_);
+      if (evidence_.real) judge_emptied_copy(*facts_, decision_);
       judge_invariant(*facts_, decision_);
       judge_changes(*facts_, decision_);
       judge_placement(*facts_, decision_);

@@ -184,6 +184,18 @@ void require_own_faults(const Plan& plan, const std::vector<FaultRecord>& faults
 
 }  // namespace
 
+bool lost_only_logs(const std::vector<FaultRecord>& faults) {
+  bool has_logs = false;
+  for (const FaultRecord& fault : faults) {
+    for (const auto& [node, counters] : totals_of(fault)) {
+      if (report::counter_in(counters, "written_files").value_or(0) == 0) continue;
+      if (counters.find("like_logs") == nullptr) return false;
+      has_logs = true;
+    }
+  }
+  return has_logs;
+}
+
 EffectsNeeded effects_needed(const Plan& plan, bool has_peer_traffic) {
   // Lock servers answer their clients independently.
   return {.peer_traffic = has_peer_traffic && plan.nodes > 1 && !uses_locks(plan),

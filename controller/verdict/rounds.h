@@ -44,10 +44,16 @@ void judge_locks(const RoundFacts& facts, Decision& decision);
 // cold_losses.cc
 
 inline constexpr std::string_view kColdReadChecker = "cold-read";
-/// Judges the writes that were gone after the examiner's clean restarts, by the control.
+/// Writes were gone after the examiner's clean restarts, or the system did not come back from the last one.
+struct ColdSymptom {
+  std::size_t line = 0;
+  std::vector<NodeId> restarted;  ///< never empty
+};
+[[nodiscard]] std::optional<ColdSymptom> find_cold_symptom(const HistoryTable& history);
+/// Judges that symptom by the control.
 void judge_cold_losses(const RoundFacts& facts, Decision& decision);
-/// The nodes of those restarts. Empty: no write was gone.
-[[nodiscard]] std::vector<NodeId> restarts_before_loss(const HistoryTable& history);
+/// Judges power losses that met only logs, by a control whose data folders were emptied.
+void judge_emptied_copy(const RoundFacts& facts, Decision& decision);
 /// What `judge_cold_losses` needs to know of a control. Nil: it has shown nothing.
 [[nodiscard]] Value summarize_restarts(const HistoryTable& control);
 

@@ -76,6 +76,8 @@ struct EffectsJudged {
 /// The run is vacuous if too few others are left.
 [[nodiscard]] EffectsJudged judge_effects(const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                           const FaultsExpected& expected);
+/// Whether power losses have met files that the load wrote, and all of those look like logs.
+[[nodiscard]] bool lost_only_logs(const std::vector<FaultRecord>& faults);
 /// Tells the summary of a real run which faults did nothing, and so do not count.
 void judge_faults(const Plan& plan, bool has_peer_traffic, const std::vector<FaultRecord>& faults,
                   RunSummary& summary);

@@ -148,6 +148,7 @@ Result<boost::json::object> PowerLoss::strike(PowerShape shape, const Rng& rng) 
     for (std::size_t i = 0; i < std::min(seen.outside.size(), kOutsideFilesMax); ++i)
       listed.emplace_back(printable(seen.outside[i]));
   }
+  if (seen.looks_like_logs) counters["like_logs"] = 1;
   if (seen.has_only_logs) counters["only_logs"] = 1;
   if (is_real && seen.unflushed_bytes > 0) counters["unflushed_bytes"] = seen.unflushed_bytes;
   if (!is_real && calls_->is_listening() && is_blind()) counters["unseen_io"] = 1;

@@ -200,14 +200,14 @@ WriteWatch::Seen WriteWatch::seen() const {
   Seen seen{.files = sizes_.size(), .unflushed_bytes = unflushed_.bytes()};
   for (const auto& [path, bytes] : sizes_) seen.file_bytes += bytes;
   // A store syncs its data or reads it. A file that it only appends to, and never syncs, is as a rule a log.
-  const bool looks_like_logs = !half_sizes_.empty() && std::ranges::all_of(half_sizes_, [](const auto& file) {
+  seen.looks_like_logs = !half_sizes_.empty() && std::ranges::all_of(half_sizes_, [](const auto& file) {
     struct stat status {};
     return lstat(file.first.c_str(), &status) != 0 || std::cmp_less_equal(status.st_size, file.second);
   });
   seen.outside.assign(read_outside_.begin(), read_outside_.end());
-  if (looks_like_logs)
+  if (seen.looks_like_logs)
     seen.outside.insert(seen.outside.end(), written_outside_.begin(), written_outside_.end());
-  seen.has_only_logs = looks_like_logs && !read_outside_.empty();
+  seen.has_only_logs = seen.looks_like_logs && !read_outside_.empty();
   return seen;
 }
 

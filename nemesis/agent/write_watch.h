@@ -56,7 +56,9 @@ class WriteWatch {
     std::uint64_t unflushed_bytes = 0;  ///< see UnflushedWrites; since the node last started
     /// The files outside the folder that may be data. Those that are open for reading come first.
     std::vector<std::string> outside = {};
-    bool has_only_logs = false;  ///< in the folder, while a file outside is open for reading and writing
+    /// The load has only appended to the folder's files, and the power loss has taken most of that.
+    bool looks_like_logs = false;
+    bool has_only_logs = false;  ///< it looks so, while a file outside is open for reading and writing
   };
 
   /// Watches from now on, in a thread of its own.

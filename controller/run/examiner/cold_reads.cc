@@ -18,6 +18,12 @@ constexpr Duration kColdRest = milliseconds(200);
 /// follows.
 constexpr Duration kLogsArriveWithin = milliseconds(400);
 
+Value::List names_of(const std::vector<NodeId>& nodes) {
+  Value::List names;
+  for (const NodeId node : nodes) names.emplace_back(node_name(node));
+  return names;
+}
+
 }  // namespace
 
 bool is_cold_restart(const Op& event) {
@@ -25,10 +31,8 @@ bool is_cold_restart(const Op& event) {
 }
 
 Op old_writes_gone(const std::vector<NodeId>& restarted, const std::string& loss) {
-  Value::List names;
-  for (const NodeId node : restarted) names.emplace_back(node_name(node));
   return make_op(kNemesisProcess, kOldWritesGone, {},
-                 Value::Map{{"nodes", std::move(names)}, {"loss", loss}});
+                 Value::Map{{"nodes", names_of(restarted)}, {"loss", loss}});
 }
 
 std::vector<NodeId> ColdReads::suspects() const {
@@ -55,12 +59,11 @@ void ColdReads::begin(ColdSample sample, std::vector<NodeId> restarts, Monotonic
   restarts_ = std::move(restarts);
   if (!plan_.may_play_control && !plan_.control)
     return give_up("only a run that may play a control restarts nodes for that");
-  restarts_before_ = faults_.counts().restarts;
+  restarts_expected_ = faults_.counts().restarts;
   restart_began_ = now;
   rests_until_ = now + kLogsArriveWithin;
-  deadline_ =
-      now + (plan_.control ? (plan_.system.start_timeout + plan_.expect_recovery) * std::ssize(restarts_)
-                           : std::max(kColdBudgetMin, plan_.time_limit / 12));
+  budget_end_ = now + std::max(kColdBudgetMin, plan_.time_limit / 12);
+  deadline_ = plan_.control ? now + plan_.system.start_timeout + plan_.expect_recovery : budget_end_;
 }
 
 void ColdReads::give_up(std::string_view why) {
@@ -71,6 +74,15 @@ void ColdReads::give_up(std::string_view why) {
                                                    "check it, end the plan with a shutdown there",
                                                    name_nodes(left), why));
   restarts_.clear();
+}
+
+void ColdReads::give_up_waiting(MonotonicTime now, RunOutput& output) {
+  if (restarted_.empty()) return give_up("the reads before a restart took too long");
+  // A node that exits when another one restarts says nothing about what that one has on its disk.
+  if (faults_.count_crashed() == 0 || faults_.has_crashed(restarted_.back()))
+    recorder_.append(make_op(kNemesisProcess, kNotBack, {}, Value::Map{{"nodes", names_of(restarted_)}}), now,
+                     output);
+  give_up("the system did not answer after a restart");
 }
 
 void ColdReads::take(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
@@ -119,21 +131,29 @@ void ColdReads::restart_next(MonotonicTime now, RunOutput& output) {
     // A cache may hide the loss for a while, and the run would then be accused of what its control has too.
     if (plan_.control && !std::exchange(has_waited_, true)) {
       rests_until_ = now + plan_.expect_recovery;
-      deadline_ = deadline_ + plan_.expect_recovery;
+      deadline_ = rests_until_ + plan_.expect_recovery;
       next_read_ = 0;
       return;
     }
     recorder_.append(make_op(kNemesisProcess, kColdRead, {}), now, output);
     return restarts_.clear();
   }
-  if (now + (now - restart_began_) > deadline_) return give_up("further restarts would take too long");
-  const NodeId node = restarted_.emplace_back(restarts_[restarted_.size()]);
-  if (const auto own = std::ranges::find(sample_.nodes, node); own != sample_.nodes.end())
-    turn_ = static_cast<std::size_t>(own - sample_.nodes.begin());
+  if (!plan_.control && !restarted_.empty() && now + (now - restart_began_) > budget_end_)
+    return give_up("further restarts would take too long");
   restart_began_ = now;
   next_read_ = 0;
   is_set_up_ = !sample_.set_up;
   lacking_until_.reset();
+  ++restarts_expected_;
+  // A slow start must not hide a loss, so a restart that has begun is read to its end.
+  deadline_ = now + plan_.system.start_timeout + plan_.expect_recovery;
+  if (plan_.control && plan_.control->empties) {
+    restarted_ = restarts_;
+    return faults_.restart_emptied(restarted_, now, output);
+  }
+  const NodeId node = restarted_.emplace_back(restarts_[restarted_.size()]);
+  if (const auto own = std::ranges::find(sample_.nodes, node); own != sample_.nodes.end())
+    turn_ = static_cast<std::size_t>(own - sample_.nodes.begin());
   faults_.restart({node}, FaultRunner::Restart::kToReadCold, now, output);
 }
 
@@ -143,13 +163,12 @@ bool ColdReads::run_due(Now now, RunOutput& output) {
   }
   if (faults_.is_restarting()) return false;
   if (restarts_.empty()) return true;
-  if (faults_.counts().restarts != restarts_before_ + restarted_.size()) {
+  if (faults_.counts().restarts != restarts_expected_) {
     give_up("it could not be restarted");
   } else if (next_read_ == sample_.reads.size()) {
     restart_next(now.monotonic, output);
   } else if (now.monotonic > deadline_ || faults_.count_crashed() > 0) {
-    give_up(restarted_.empty() ? "the reads before a restart took too long"
-                               : "the system did not answer soon after a restart");
+    give_up_waiting(now.monotonic, output);
   } else if (own_.is_idle() && now.monotonic >= rests_until_) {
     ask(now, output);
   }

@@ -15,6 +15,8 @@ namespace ordeal {
 /// The `f` of the nemesis's lines: writes were gone after the examiner's clean restarts, or none were.
 inline constexpr std::string_view kOldWritesGone = "old-writes-gone";
 inline constexpr std::string_view kColdRead = "cold-read";
+/// The `f` of a line that says that the system did not serve again after the last of those restarts.
+inline constexpr std::string_view kNotBack = "not-back";
 /// The `f` of a line about a node that exited after the first of the cold reads' restarts.
 inline constexpr std::string_view kExitAtColdRead = "exit-at-cold-read";
 
@@ -56,6 +58,7 @@ class ColdReads : private ExaminerPart {
   void ask(Now now, RunOutput& output);
   void restart_next(MonotonicTime now, RunOutput& output);
   void give_up(std::string_view why);
+  void give_up_waiting(MonotonicTime now, RunOutput& output);
 
   FaultRunner& faults_;
   Recorder& recorder_;
@@ -63,9 +66,10 @@ class ColdReads : private ExaminerPart {
   ColdSample sample_;
   std::vector<NodeId> restarts_;   ///< all that are planned. Empty: it is over
   std::vector<NodeId> restarted_;  ///< only grows
-  std::uint64_t restarts_before_ = 0;
-  MonotonicTime deadline_;
-  bool has_waited_ = false;  ///< a control reads once more, some time after its last restart
+  std::uint64_t restarts_expected_ = 0;
+  MonotonicTime budget_end_;  ///< no restart begins that would end later
+  MonotonicTime deadline_;    ///< for the present reads
+  bool has_waited_ = false;   ///< a control reads once more, some time after its last restart
   // Since the latest restart.
   MonotonicTime restart_began_;
   std::size_t next_read_ = 0;

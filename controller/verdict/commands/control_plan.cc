@@ -3,6 +3,7 @@
 #include "checkers/shown_at.h"
 #include "checkers/simple/fault_times.h"
 #include "checkers/simple/stall_times.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/examiner/cold_reads.h"
 #include "controller/run/examiner/round_reads.h"
@@ -118,11 +119,21 @@ std::optional<Plan> plan_control(const RoundFacts& facts, const Decision& decisi
   // These can only add to a violation that is certain already.
   if (!times.empty() || decision.verdict != RunVerdict::kInvalid || decision.without_known) {
     std::ranges::copy(excess_times(facts), std::back_inserter(times));
-    control.restarts = restarts_before_loss(facts.history);
+    if (const std::optional<ColdSymptom> cold = find_cold_symptom(facts.history)) {
+      control.restarts = cold->restarted;
+      // Data may expire, so the fresh copy must get as old as the run was.
+      times.push_back(facts.history.time(cold->line));
+    }
   }
-  // Data may expire, so the fresh copy must get as old as the run was.
-  if (!control.restarts.empty())
-    times.push_back(facts.history.time(nemesis_lines(facts.history, kOldWritesGone).front()));
+  if (control.restarts.empty() && decision.vacuous.empty() && decision.verdict != RunVerdict::kInvalid &&
+      lost_only_logs(facts.faults)) {
+    // Together, because peers may refill a node.
+    for (std::uint32_t number = 1; number <= facts.plan.nodes; ++number) {
+      if (!is_stand_in(facts.plan, NodeId(number))) control.restarts.emplace_back(number);
+    }
+    control.empties = true;
+    times.push_back(load->from);
+  }
   if (times.empty()) return std::nullopt;
   const Duration until = std::max(std::ranges::max(times), load->from);
   const auto is_early = [&](const OperationRow& row) { return facts.history.time(row.invoke) <= until; };

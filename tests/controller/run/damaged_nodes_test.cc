@@ -117,6 +117,11 @@ TEST(DamagedNodes, ANodeThatNeverServesAgainPassesNoRoundAndNeedsNoControl) {
   run.script.swallows = [](const Call& call, Duration at) {
     return call.endpoint == NodeId(3) && at > seconds(2);
   };
+  const verdict::Decision repairing = run.decide();
+  EXPECT_EQ(repairing.verdict, RunVerdict::kInvalid);
+  EXPECT_THAT(repairing.findings.at(0).why, HasSubstr("had to repair itself"));
+  EXPECT_EQ(repairing.rounds.at(0).outcome, report::RoundOutcome::kFailed);
+  run.plan.protocol = "tendermint";
   const verdict::Decision decision = run.decide();
   EXPECT_NE(decision.verdict, RunVerdict::kInvalid);
   EXPECT_EQ(decision.rounds.at(0).outcome, report::RoundOutcome::kInconclusive);

@@ -60,6 +60,9 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kFullDiskWipesAll, "a full disk wipes all", "invalid lost"},
     ShopTruth{Trait::kOneEntryMisses, "one entry misses writes", "invalid half-done"},
     ShopTruth{Trait::kCacheHidesLoss, "a cache hides the loss", "invalid lost"},
+    ShopTruth{Trait::kSlowCacheHidesLoss, "a cache that starts slowly hides the loss", "invalid lost"},
+    ShopTruth{Trait::kNeverRestarts, "never restarts", "valid"},
+    ShopTruth{Trait::kCannotRestart, "cannot restart after the fault", "vacuous restart-failed"},
     ShopTruth{Trait::kBreaksPromise, "breaks its promise", "invalid lost"}};
 
 campaign::RunResult run_shop(const ShopScenario& scenario, std::uint64_t seed, bool plays_control = true) {

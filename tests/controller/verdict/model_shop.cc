@@ -45,9 +45,10 @@ void draw_shop_faults(ShopScenario& scenario, Rng& rng) {
       trait == Trait::kBacksOff || trait == Trait::kGivesUp || trait == Trait::kHangsIfIdle;
   const bool needs_disk =
       trait == Trait::kInMemory || trait == Trait::kOnlyLogsFullDisk || trait == Trait::kFullDiskWipesAll;
-  const bool needs_schedule = needs_disk || trait == Trait::kExpiringLogin ||
-                              trait == Trait::kLosesBeforePage || trait == Trait::kOneEntryMisses ||
-                              trait == Trait::kCacheHidesLoss || trait == Trait::kLeavesOrders;
+  const bool needs_schedule =
+      needs_disk || trait == Trait::kExpiringLogin || trait == Trait::kLosesBeforePage ||
+      trait == Trait::kOneEntryMisses || trait == Trait::kCacheHidesLoss || trait == Trait::kLeavesOrders ||
+      trait == Trait::kSlowCacheHidesLoss || trait == Trait::kCannotRestart || trait == Trait::kNeverRestarts;
   if (needs_outage || scenario.is_busy || (!needs_schedule && rng.chance(1, 2))) {
     RandomFaults& random = plan.random_faults.emplace();
     random.kinds = {"kill"};
@@ -168,7 +169,7 @@ ModelAnswer ModelShop::count(std::int64_t last, NodeId asked) const {
     std::fill_n(shown.begin() + static_cast<std::ptrdiff_t>(missed_from_), 5, 0);
     places[kReadPlace] = runs_of_marks(shown.begin(), shown.end(), last);
   }
-  if (has(Trait::kCacheHidesLoss)) places.erase("orders");
+  if (reads_cold()) places.erase("orders");
   if (has(Trait::kCappedTable))
     places["events"] = runs_of_marks(orders_.end() - up_to(orders_), orders_.end(), last);
   Value::Map value{{"places", std::move(places)},
@@ -182,8 +183,10 @@ void ModelShop::stop_for_restart(const FaultSpec& spec) {
 }
 
 void ModelShop::restart(const FaultSpec& spec, const std::string& /*why*/, Duration now) {
-  for (const NodeId node : nodes_concerned(spec)) down_until_[node] = now + scenario_.restart_delay;
-  if (suffers(Trait::kCacheHidesLoss)) std::fill_n(invoices_.begin(), missed_from_, 0);
+  const bool stays_away = has(Trait::kNeverRestarts) || suffers(Trait::kCannotRestart);
+  const Duration delay = has(Trait::kSlowCacheHidesLoss) ? seconds(20) : scenario_.restart_delay;
+  for (const NodeId node : nodes_concerned(spec)) down_until_[node] = stays_away ? kUntilHealed : now + delay;
+  if (has_cache() && is_shaken_) std::fill_n(invoices_.begin(), missed_from_, 0);
   is_shaken_ = has_stopped_ = false;
   connected_ = now;
   std::erase_if(orders_, [&](std::int64_t order) {

@@ -26,12 +26,13 @@ enum class Trait : std::uint8_t {
   kCappedTable,
   kErrorIn200,  ///< one of those writes arrives nevertheless
   kRefusesInOtherWords,
-  kWarmsUp,       ///< it refuses every second write for a while
-  kBacksOff,      ///< the worker doubles its pause, up to a minute
-  kLateOnce,      ///< on a busy machine
-  kAlwaysLate,    ///< the same
-  kInMemory,      ///< it promises no durability
-  kLeavesOrders,  ///< a refused write leaves an order without an invoice
+  kWarmsUp,        ///< it refuses every second write for a while
+  kBacksOff,       ///< the worker doubles its pause, up to a minute
+  kLateOnce,       ///< on a busy machine
+  kAlwaysLate,     ///< the same
+  kInMemory,       ///< it promises no durability
+  kLeavesOrders,   ///< a refused write leaves an order without an invoice
+  kNeverRestarts,  ///< a web server does not come back from a clean stop
   // Of broken ones.
   kLosesJobs,
   kLosesWithWarning,  ///< and all its replies state an error
@@ -49,10 +50,12 @@ enum class Trait : std::uint8_t {
   kHangsIfIdle,  ///< the worker, if it had no job when the database went
   kLeaksPool,    ///< on a busy machine, until it is restarted
   kOnlyLogsFullDisk,
-  kFullDiskWipesAll,  ///< at the next start
-  kOneEntryMisses,    ///< the second web server never shows five writes
-  kCacheHidesLoss,    ///< `read` is the only place, and shows the lost invoices until a web server restarts
-  kBreaksPromise,     ///< it loses the writes that get a reply which `acknowledged` lists
+  kFullDiskWipesAll,    ///< at the next start
+  kOneEntryMisses,      ///< the second web server never shows five writes
+  kCacheHidesLoss,      ///< `read` is the only place, and shows the lost invoices until a web server restarts
+  kSlowCacheHidesLoss,  ///< the same, and a start takes 20 s
+  kCannotRestart,       ///< a web server, once the database was away
+  kBreaksPromise,       ///< it loses the writes that get a reply which `acknowledged` lists
 };
 
 struct ShopScenario : Scenario {
@@ -87,6 +90,12 @@ class ModelShop final : public ModelSystem {
 
   [[nodiscard]] bool has(Trait trait) const { return scenario_.trait == trait; }
   [[nodiscard]] bool suffers(Trait trait) const { return has(trait) && is_shaken_; }
+  [[nodiscard]] bool has_cache() const {
+    return has(Trait::kCacheHidesLoss) || has(Trait::kSlowCacheHidesLoss);
+  }
+  [[nodiscard]] bool reads_cold() const {
+    return has_cache() || has(Trait::kNeverRestarts) || has(Trait::kCannotRestart);
+  }
   [[nodiscard]] bool runs(NodeId node, Duration now) {
     return now >= down_until_[node] && !paused_.contains(node);
   }
