@@ -181,3 +181,20 @@ parallel_narrow_role() {
   ends 1
   same_as_one_process
 }
+
+# Each node of the built-in store loses its pod and its volume in turn, under load and partitions.
+deleted_volumes() {
+  local set pod
+  plan 200s "at: 3s, every: 10s, for: 3s, $cut, target: leader"
+  sed -i 's/^nodes: 3/nodes: 5/' plan.yaml
+  begin --env k8s --plan plan.yaml
+  awaits 'load begins'
+  set=$(k get statefulsets -o jsonpath='{.items[0].metadata.name}')
+  for pod in "$set"-{0..4}; do
+    k delete pvc "data-$pod" --wait=false
+    k delete pod "$pod"
+    eventually is_repaired "$pod"
+  done
+  ends 0
+}
+is_repaired() { k logs "$1" --all-containers | grep 'recovered: n. is repaired'; }
