@@ -11,12 +11,12 @@
 #include "common/byte_text.h"
 #include "common/op_errors.h"
 #include "common/user_text.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/examiner/entry_nodes.h"
 #include "controller/run/examiner/served_share.h"
 #include "controller/run/parts.h"
 #include "controller/timeline/events.h"
-#include "node/protocols/catalog.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -209,12 +209,10 @@ std::string unserved_words(const RoundFacts& facts, const FaultRecord& damage) {
 
 /// Whether the fault's nodes must heal by themselves. That needs peers that serve.
 bool must_repair(const RoundFacts& facts, const FaultRecord& damage) {
-  const ProtocolRow* protocol = find_protocol(facts.plan.protocol);
-  if (!system_kind(facts.plan).takes_node_settings || protocol == nullptr || !protocol->powers.repairs)
-    return false;
+  if (!powers_of(facts.plan).repairs) return false;
   // A folder that was rolled back keeps its id, and nobody repairs a node that is no longer a member.
   const auto prevents_repair = [](const FaultRecord& fault) {
-    return fault.shape == "restore" || fault.kind == "members";
+    return fault.is(FaultShape::kDiskRestore) || fault.traits().kind == FaultKind::kMembers;
   };
   return std::ranges::none_of(facts.faults, prevents_repair) && !find_damage_outage(facts, damage);
 }

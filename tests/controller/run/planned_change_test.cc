@@ -235,9 +235,11 @@ TEST(PlannedChange, OfAnyWorkloadMustLeaveItsServiceAnswering) {
   rollout.measured["lossless"] = false;
   rollout.drops_at_ms.clear();
   EXPECT_EQ(rollout.verdict(), "");
-  rollout.facts.silent = {"the Service web served no new connection for 20s (connection refused)"};
+  rollout.facts.silent = {{"web", "connection refused"}};
   EXPECT_THAT(rollout.verdict(),
               StartsWith("service-dead: after the rollout of web, the Service web served"));
+  rollout.facts.silent.front().withdrawn = true;
+  EXPECT_EQ(rollout.verdict(), "unchecked service-withdrawn");
 }
 
 TEST(PlannedChange, TellsErrorsApartAsTheOtherRulesDo) {
