@@ -16,6 +16,8 @@ std::vector<ListedFault> listed_faults(const Plan& plan) {
     listed.push_back({fmt::format("faults.standing[{}]", i), plan.standing_faults[i]});
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i)
     listed.push_back({fmt::format("faults.events[{}]", i), plan.fault_events[i].request});
+  // The environment must prepare the nodes for it, as for any other fault.
+  if (plan.control && plan.control->empties) listed.push_back({"the control", {"disk", "delete", "all"}});
   return listed;
 }
 

@@ -1,4 +1,4 @@
-# Reproduces R27 in the simulator: a leader keeps the match index of a follower that has lost its data.
+# Reproduces R27: a leader keeps the match index of a follower that has lost its data.
 #
 # A follower's folder is emptied. With the bug, the leader never sends it the entries that it had acknowledged, so
 # reads at that node time out. Without the bug, it catches up and votes again.
