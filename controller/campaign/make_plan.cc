@@ -149,7 +149,13 @@ bool is_stored_plan(const std::filesystem::path& file) {
 /// --system and --set, or what the plan says; the folder becomes absolute, since the run works elsewhere.
 Status choose_system(const PlanOptions& options, const std::string& given, Plan& plan) {
   if (!options.system.empty()) {
-    plan.system = {options.system, {}};
+    // The original folder takes the place of a published copy, so the options still apply.
+    const bool replaces_copy =
+        is_stored_plan(options.plan_file) &&
+        !env::exact_system_folder(std::filesystem::path(options.plan_file).parent_path() / env::kSystemCopy)
+             .ok();
+    if (!replaces_copy) plan.system = {};
+    plan.system.folder = options.system;
   } else if (system_kind(plan).has_folder) {
     const Result<std::string> found =
         find_system_beside(plan.system.folder, options.beside.value_or(options.plan_file));
@@ -174,6 +180,10 @@ Status choose_system(const PlanOptions& options, const std::string& given, Plan&
   if (!exact.ok()) return exact.error();
   plan.system.folder = *exact;
   for (const auto& [name, value] : plan.system.options) {
+    if (value == env::Secrets::kMask)
+      return invalid_argument(
+          fmt::format("--set {0}={1} has only the mask of a credential. Write its value there",
+                      terminal_text(name), value));
     // In an export, the server and its client may agree on the mask.
     if (value.find(env::Secrets::kRedacted) != std::string::npos && is_stored_plan(options.plan_file))
       return invalid_argument(

@@ -17,7 +17,6 @@ namespace ordeal::campaign {
 /// Writes a plan, or a record that has one. If it has credentials, its exact form lies apart
 /// (os/private_folder.h).
 [[nodiscard]] Status write_settings(const std::filesystem::path& file, std::string_view text,
-                                    const env::Secrets& secrets = env::Secrets::by_form(),
-                                    os::Durable durable = os::Durable::kYes);
+                                    const env::Secrets& secrets, os::Durable durable = os::Durable::kYes);
 
 }  // namespace ordeal::campaign

@@ -2,6 +2,7 @@
 
 #include "common/text_parts.h"
 #include "controller/env/container/caretaker.h"
+#include "controller/env/own_machine.h"
 
 #include <fmt/format.h>
 
@@ -24,6 +25,12 @@ void close_after_kill(const env::SystemUnderTest& system, const std::filesystem:
 }
 
 }  // namespace
+
+bool hides_logs(const env::SystemUnderTest& system) {
+  // A guest sends its logs to the host as they grow, which leaves some trace of a guest that hangs.
+  return system.uses_work_folder() &&
+         (os::variable(env::kGuestVariable).empty() || system.secrets().has_found());
+}
 
 std::string masked(const std::string& message, const env::Secrets& secrets) {
   return replace_all(secrets.mask(message), fmt::format("/{}/nodes/", env::kWorkFolder), "/nodes/");

@@ -13,6 +13,9 @@
 
 namespace ordeal::campaign {
 
+/// Whether logs and data stay in the work folder while the run lasts. Any program may log a credential.
+[[nodiscard]] bool hides_logs(const env::SystemUnderTest& system);
+
 /// Paths in the work folder also become those that the files have in the store afterwards.
 [[nodiscard]] std::string masked(const std::string& message, const env::Secrets& secrets);
 [[nodiscard]] Plan masked(Plan plan, const env::Secrets& secrets);

@@ -101,7 +101,7 @@ class Campaign {
         observer_(observer),
         run_(std::move(run)),
         secrets_(options.system->secrets()),
-        folders_{run_.path(), options.programs, secrets_.has_declared() || secrets_.has_found()},
+        folders_{run_.path(), options.programs, hides_logs(*options.system)},
         requests_(options.attach.empty() || options.records_replies) {}
 
   Result<RunResult> execute() {
@@ -159,7 +159,7 @@ class Campaign {
 
   /// The names of a node's files may hold the secrets.
   [[nodiscard]] env::PathMask path_mask() const {
-    if (!folders_.has_secrets) return nullptr;
+    if (!secrets_.has_declared() && !secrets_.has_found()) return nullptr;
     return [this](std::string_view path) { return secrets_.mask_whole(path); };
   }
 

@@ -7,6 +7,7 @@
 #include <array>
 #include <cctype>
 #include <set>
+#include <utility>
 
 namespace ordeal::env {
 namespace {
@@ -14,6 +15,7 @@ namespace {
 /// Shorter values are mostly ports, switches and common words.
 constexpr std::size_t kRandomBytesMin = 8;
 constexpr std::size_t kUrlTokenBytes = 16;
+constexpr std::size_t kProseWordBytesMax = 15;
 // These two keep the time linear for a text without line ends.
 constexpr std::size_t kValueBytesMax = 8192;
 constexpr std::size_t kLineBytesMax = 400;
@@ -68,11 +70,11 @@ std::string_view next_item(std::string_view rest) {
   return rest.find_first_of("\r\n") == 0 && line.starts_with("- ") ? line.substr(1) : std::string_view();
 }
 
-/// A flag, SQL's PASSWORD 'text', and the words of HTTP and Redis need none before their value.
+/// A flag, SQL's PASSWORD 'text' and BY 'text', and the words of HTTP and Redis need none before their value.
 bool needs_sign(std::string_view name, std::string_view rest) {
   const std::string lower = ascii_lower(name);
-  return !name.starts_with('-') && !(lower == "password" && rest.starts_with(" '")) && name != "AUTH" &&
-         lower != "bearer" && lower != "requirepass" && lower != "masterauth";
+  return !name.starts_with('-') && !((lower == "password" || lower == "by") && rest.starts_with(" '")) &&
+         name != "AUTH" && lower != "bearer" && lower != "requirepass" && lower != "masterauth";
 }
 
 /// `rest` follows the name. Empty: it is not given a value.
@@ -137,21 +139,31 @@ bool has_random_part(std::string_view value) {
   return std::ranges::any_of(split_at(value, "-_./: "), looks_random);
 }
 
+/// Unlike a password, the name of a variable rarely has digits and both cases.
+bool is_identifier(std::string_view word) {
+  return std::ranges::all_of(word, is_name_character) &&
+         !(has_any(word, std::isdigit) && has_any(word, std::isupper) && has_any(word, std::islower));
+}
+
+/// Whether it is the name of a credential. A password may contain such a word too, but then has digits.
+bool is_credential_word(std::string_view word) {
+  return std::ranges::all_of(word, is_name_character) && !has_any(word, std::isdigit) &&
+         !looks_generated(word) && names_credential(word);
+}
+
 /// Whether it stands for a value that is elsewhere, or for none.
 bool is_placeholder(std::string_view value) {
   static const std::set<std::string> switches = {"true",  "false",    "yes",      "no",       "on",
                                                  "off",   "none",     "null",     "nil",      "bearer",
                                                  "basic", "optional", "required", "undefined"};
   const bool is_variable =
-      value.starts_with('$') &&
-      (value.find_first_of("{(") == 1 || std::ranges::all_of(value.substr(1), is_name_character));
+      value.starts_with('$') && (value.find_first_of("{(") == 1 || is_identifier(value.substr(1)));
   const bool is_path = (value.find_first_of("/~") == 0 || value.starts_with("./") ||
                         value.starts_with("../") || ends_with_any(value, {".key", ".pem", ".json"})) &&
                        !looks_generated(value);
   const bool is_in_brackets =
       value.find_first_of("{<(%") == 0 && ends_with_any(value, {"}", ">", ")", "%s", ")s"});
-  const bool is_name = !has_any(value, std::islower) && !looks_generated(value) && names_credential(value) &&
-                       std::ranges::all_of(value, is_name_character);
+  const bool is_name = !has_any(value, std::islower) && is_credential_word(value);
   return !has_any(value, std::isalnum) || switches.contains(ascii_lower(value)) || is_variable || is_path ||
          is_in_brackets || is_name || value.starts_with("--") || value.starts_with(' ') ||
          value.ends_with(' ') || value.find("://") != std::string_view::npos ||
@@ -194,9 +206,11 @@ class CredentialFinder {
 
   std::vector<Credential> find() && {
     if (syntax_ != Syntax::kOutput) take_named_values(text_);
+    if (syntax_ == Syntax::kSettings) take_blocks();
     for (const std::string_view line : split_at(text_, "\r\n")) {
       if (syntax_ == Syntax::kOutput && !may_have_credential(line)) continue;
       if (syntax_ == Syntax::kOutput) take_named_values(line);
+      if (syntax_ == Syntax::kOutput) take_announced_password(line);
       take_tokens(line);
     }
     take_private_keys();
@@ -211,6 +225,50 @@ class CredentialFinder {
       take_named(name == "value" && !variable.empty() ? variable : name, value);
       variable = name == "name" ? value : "";
     }
+  }
+
+  /// In YAML, a value may be a list, or stand on the lines below its name.
+  void take_blocks() {
+    std::string_view name;
+    std::size_t depth = 0;
+    for (const std::string_view line : split_at(text_, "\r\n")) {
+      const std::size_t indent = line.find_first_not_of(" \t-");
+      const std::string_view content = without_blanks(after_any(line, " \t-"));
+      const std::size_t sign = content.ends_with(':') ? content.size() - 1 : content.find(": ");
+      if (sign == std::string_view::npos) {
+        if (indent > depth) take_items(name, content);
+        continue;
+      }
+      name = content.substr(0, sign);
+      depth = indent;
+      const std::string_view rest = without_blanks(content.substr(sign + 1));
+      if (rest.starts_with('[')) take_items(name, rest);
+      if (!rest.empty() && rest.find_first_of(">|[") != 0) name = {};
+    }
+  }
+
+  void take_items(std::string_view name, std::string_view items) {
+    const bool is_list = name.ends_with('s');
+    if (name.empty() || items.starts_with('#') ||
+        !names_credential(name.substr(0, name.size() - (is_list ? 1 : 0))))
+      return;
+    // A list of secrets may also have only their names.
+    for (const std::string_view item : split_at(items, " \t,[]\"'")) {
+      if (has_random_part(item) || (!is_list && item == items && is_credential_name(words_of_name(name))))
+        add(item);
+    }
+  }
+
+  /// A server that makes up its first password tells it in a sentence, after a colon.
+  void take_announced_password(std::string_view line) {
+    const std::size_t sign = line.rfind(": ");
+    if (sign == std::string_view::npos ||
+        ascii_lower(line.substr(0, sign)).find("password") == std::string::npos)
+      return;
+    const std::string_view last = without_blanks(line.substr(sign + 2));
+    if (last.find_first_of(" \"") == std::string_view::npos && looks_random(last) &&
+        has_any(last, std::isupper) && has_any(last, std::islower))
+      add(last);
   }
 
   /// What precedes a part of the text on its line. A very long line is cut.
@@ -264,10 +322,12 @@ class CredentialFinder {
       value = parts[1];
     // A fencing token is a number.
     const bool is_number = value.find_first_not_of("-.0123456789") == std::string_view::npos;
-    if (is_number && value.size() < kRandomBytesMin && !names_password(words)) return;
+    if (is_number && (value.size() < kRandomBytesMin || syntax_ == Syntax::kOutput) && !names_password(words))
+      return;
     const std::string_view before = line_before(value);
     const bool is_bare = before.ends_with(' ') || words == "_pass";
-    add(value, is_bare && (is_number || !has_any(value, std::isdigit)) && !looks_random(value));
+    add(value, is_bare && (is_number || !has_any(value, std::isdigit)) && !looks_random(value) &&
+                   value.size() <= kProseWordBytesMax);
     if (syntax_ == Syntax::kSettings && open_quote(before) == 0 && !is_placeholder(value))
       take_rest_of_line(before, value);
   }
@@ -292,6 +352,8 @@ class CredentialFinder {
     int expected = 0;
     std::size_t url_end = 0;
     for (const std::string_view word : split_at(line, " \t\"'`\\=:,;()[]{}<>/?&@")) {
+      // A string of Python may have a prefix, as in b"text".
+      if (word.size() == 1) continue;
       const std::size_t at = offset_in(line, word);
       const char before = at == 0 ? ' ' : line[at - 1];
       if (at >= url_end && line.substr(0, at).ends_with("://")) url_end = line.find_first_of(" \"'", at);
@@ -304,7 +366,7 @@ class CredentialFinder {
           !is_output && at < url_end && word.size() >= kUrlTokenBytes && has_random_part(word);
       if (has_issuer_prefix(word)
               ? looks_random(word)
-              : !is_name && (follows_name || is_in_url) && looks_random(word) && !names_credential(word))
+              : !is_name && (follows_name || is_in_url) && looks_random(word) && !is_credential_word(word))
         add(word);
       if (!is_output && before == '/' && at < url_end && looks_generated(word)) add(word);
       if (!is_output && before == '/') take_unnamed(word);
@@ -373,6 +435,7 @@ bool names_credential(std::string_view name) {
 std::vector<NamedValue> find_named_values(std::string_view text) {
   std::vector<NamedValue> found;
   std::string_view program;  // The flags for a password differ.
+  std::string_view previous;
   while (!text.empty()) {
     const std::string_view name(text.begin(), std::ranges::find_if_not(text, is_name_character));
     if (text.starts_with('\n')) program = {};
@@ -382,6 +445,8 @@ std::vector<NamedValue> find_named_values(std::string_view text) {
     if (program.starts_with('m') && name.starts_with("-p") && name.size() > 2)
       found.push_back({"password", name.substr(2)});
     if (program.ends_with("-cli") && name == "-a") found.push_back({"password", value_after(name, text)});
+    if (ascii_lower(std::exchange(previous, name)) == "identified")
+      found.push_back({"password", value_after(name, text)});
     const bool is_url = text.starts_with("://");
     const std::string_view value =
         is_url ? text.substr(3, text.find_first_of("/ \t\n\"'", 3) - 3) : value_after(name, text);
@@ -398,13 +463,37 @@ std::vector<NamedValue> find_named_values(std::string_view text) {
     } else if (!value.empty()) {
       // Without a sign, the value of curl's -b is a file.
       found.push_back({name == "-b" && value.find('=') != std::string_view::npos ? "cookie" : name, value});
+      // To search it for further names would take quadratic time, and all of it is masked.
+      if (value.size() > kLineBytesMax && value.find(' ') == std::string_view::npos &&
+          is_credential_name(words_of_name(name)))
+        text.remove_prefix(offset_in(text, value) + value.size());
     }
   }
   return found;
 }
 
 std::vector<Credential> find_credentials(std::string_view text, Syntax syntax) {
-  return CredentialFinder(text, syntax).find();
+  if (text.find('\x1b') == std::string_view::npos) return CredentialFinder(text, syntax).find();
+  // A log may have the codes of colours between a name and its value.
+  std::string plain;
+  std::vector<std::size_t> origins;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::size_t end = text.substr(at).starts_with("\x1b[")
+                                ? text.find_first_not_of("0123456789;", at + 2)
+                                : std::string_view::npos;
+    if (end != std::string_view::npos) {
+      at = end;
+    } else {
+      plain += text[at];
+      origins.push_back(at);
+    }
+  }
+  std::vector<Credential> found = CredentialFinder(plain, syntax).find();
+  for (Credential& each : found) {
+    const std::size_t at = offset_in(plain, each.value);
+    each.value = text.substr(origins[at], origins[at + each.value.size() - 1] + 1 - origins[at]);
+  }
+  return found;
 }
 
 std::string mask_credentials(std::string_view text) {

@@ -38,6 +38,11 @@ std::size_t hash_of_start(std::string_view text) {
   return (start * 2654435761U) >> 16U;
 }
 
+bool begins_any(std::string_view start, const std::set<std::string, std::less<>>& texts) {
+  const auto next = texts.lower_bound(start);
+  return next != texts.end() && next->starts_with(start);
+}
+
 /// `mask_of` gets each part that is replaced.
 template <class Spans, class MaskOf>
 std::string with_masks(std::string_view text, Spans spans, MaskOf mask_of) {
@@ -124,7 +129,8 @@ void Secrets::add_variable(std::string name, const std::string& value) {
 
 void Secrets::learn(std::string_view value) {
   const std::string text(value);
-  if (text.empty() || text.size() > kBytesMax || !found_.insert(text).second || public_.contains(text))
+  if (text.empty() || text.size() > kBytesMax || allowed_.contains(text) || !found_.insert(text).second ||
+      public_.contains(text))
     return;
   const auto is_all = [&](int (*is_wanted)(int)) {
     return std::ranges::all_of(text, [&](char c) { return is_wanted(static_cast<unsigned char>(c)) != 0; });
@@ -197,6 +203,7 @@ void Secrets::add_spellings(const std::string& value) {
   }
   for (std::string& spelling : all) {
     starts_.set(hash_of_start(spelling));
+    reversed_.emplace(spelling.rbegin(), spelling.rend());
     spellings_.insert(std::move(spelling));
   }
 }
@@ -225,18 +232,18 @@ void Secrets::find_words(std::string_view text, Spans& spans) const {
 
 /// The start of a secret just before `from`, and its end just after `to`.
 void Secrets::find_cut(std::string_view text, std::size_t from, std::size_t to, Spans& spans) const {
-  for (std::size_t size = std::min(from, kSecretPartMax); size >= kBytesMin; --size) {
-    const std::string_view start = text.substr(from - size, size);
-    const auto secret = starts_[hash_of_start(start)] ? spellings_.lower_bound(start) : spellings_.end();
-    if (secret != spellings_.end() && secret->starts_with(start)) spans.emplace_back(from - size, from);
+  // Each line of a secret is a spelling too.
+  std::string_view before =
+      text.substr(from - std::min(from, kSecretPartMax), std::min(from, kSecretPartMax));
+  for (before.remove_prefix(before.rfind('\n') + 1); before.size() >= kBytesMin; before.remove_prefix(1)) {
+    if (starts_[hash_of_start(before)] && begins_any(before, spellings_))
+      spans.emplace_back(from - before.size(), from);
   }
-  const std::string_view rest = text.substr(to);
-  if (rest.size() < kBytesMin || rest.starts_with('\n')) return;
-  for (const std::string_view secret : spellings_) {
-    for (std::size_t at = 0; (at = secret.find(rest.substr(0, kBytesMin), at)) != std::string_view::npos;
-         ++at) {
-      if (rest.starts_with(secret.substr(at))) spans.emplace_back(to, to + secret.size() - at);
-    }
+  const std::string_view after = text.substr(to, kSecretPartMax);
+  const std::string_view line = after.substr(0, after.find('\n'));
+  const std::string backwards(line.rbegin(), line.rend());
+  for (std::string_view end = backwards; end.size() >= kBytesMin; end.remove_prefix(1)) {
+    if (begins_any(end, reversed_)) spans.emplace_back(to, to + end.size());
   }
 }
 
@@ -244,7 +251,7 @@ void Secrets::find_in_place(std::string_view text, Syntax syntax, Spans& spans) 
   if (!finds_credentials_) return;
   for (const auto& [value, may_be_prose] : find_credentials(text, syntax)) {
     const auto at = static_cast<std::size_t>(value.data() - text.data());
-    if (syntax != Syntax::kOutput || !may_be_prose || found_.contains(value))
+    if (!allowed_.contains(value) && (syntax != Syntax::kOutput || !may_be_prose || found_.contains(value)))
       spans.emplace_back(at, at + value.size());
   }
 }

@@ -40,6 +40,8 @@ class Secrets {
   void add_variable(std::string name, const std::string& value);
   /// A value that was found. Unless it is short or common, it is masked wherever it shows.
   void learn(std::string_view value);
+  /// A value that is not a credential, whatever its name says, such as one of an option's choices.
+  void allow(const std::string& value) { allowed_.insert(value); }
   /// The credentials of a text.
   void learn_from(std::string_view text, Syntax syntax);
   /// Those of an option or a variable.
@@ -86,6 +88,7 @@ class Secrets {
 
   bool finds_credentials_ = false;
   std::set<std::string> public_;
+  std::set<std::string, std::less<>> allowed_;
   std::vector<std::string> options_;
   SecretValues values_;
   std::set<std::string, std::less<>> found_;
@@ -93,6 +96,7 @@ class Secrets {
   /// not in a history, whose own words they may be.
   std::set<std::string> words_;
   std::set<std::string, std::less<>> spellings_;
+  std::set<std::string, std::less<>> reversed_;         ///< the spellings, to find one by its end
   std::bitset<1U << 16U> starts_;                       ///< by a hash of the first bytes of each spelling
   mutable std::map<std::string, std::size_t> numbers_;  ///< mask_texts adds each value that it masks
 };

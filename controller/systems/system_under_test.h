@@ -32,14 +32,10 @@ inline constexpr const char* kWorkFolder = ".work";
 struct RunFolders {
   std::filesystem::path run;  ///< the run's directory in the store
   std::string programs;       ///< holds ordeal-node, ordeal-agent and ordeal-supervisor
-  bool has_secrets = false;   ///< then logs and data are in the work folder
+  bool is_hidden = false;     ///< logs and data are in the work folder
 
-  [[nodiscard]] std::filesystem::path logs() const {
-    return (has_secrets ? run / kWorkFolder : run) / "nodes";
-  }
-  [[nodiscard]] std::filesystem::path data() const {
-    return (has_secrets ? run / kWorkFolder : run) / "data";
-  }
+  [[nodiscard]] std::filesystem::path logs() const { return (is_hidden ? run / kWorkFolder : run) / "nodes"; }
+  [[nodiscard]] std::filesystem::path data() const { return (is_hidden ? run / kWorkFolder : run) / "data"; }
 };
 
 /// How the load reaches a cluster that is up.

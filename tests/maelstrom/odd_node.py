@@ -12,7 +12,7 @@ registers = {}
 peers = []
 name = None
 if MODE == "variables":
-    print(*map(os.environ.get, ["DEPLOY_TOKEN", "DATABASE", "LOG_LEVEL"]), file=sys.stderr, flush=True)
+    print(*map(os.environ.get, ["DEPLOY_TOKEN", "DATABASE", "TOKEN_TTL"]), file=sys.stderr, flush=True)
 
 
 def send(dest, body, **more):

@@ -72,12 +72,13 @@ Result<search::Outcome> search_here(const SearchFlags& flags, search::Setting se
                           plural(running, "job"), plural(faults, "fault"),
                           summary.runs == 0 ? "" : summary.text()));
   };
+  const auto tested = setting.runs.front().system;
   if (flags.until) {
     hooks.recorded = [&](const search::Record& record) {
       std::string text = search::print_record(record);
       std::ranges::replace(text, '\n', ' ');
       // One that has a credential must stay out of the pod's log. It arrives with the shard's store.
-      if (env::Secrets::by_form().mask_file(text, env::Syntax::kSettings) == text)
+      if (tested->secrets().mask_file(text, env::Syntax::kSettings) == text)
         line.note(std::string(kRecordLine) + text);
     };
   }
@@ -86,8 +87,8 @@ Result<search::Outcome> search_here(const SearchFlags& flags, search::Setting se
 
 int search_in_pods(const SearchFlags& flags, const search::Setting& setting) {
   const std::string& system = setting.scope.bases.front().system.folder;
-  Result<search::Folder> folder =
-      search::Folder::open(flags.options.store / search::folder_of(setting, 0, 1), system);
+  Result<search::Folder> folder = search::Folder::open(flags.options.store / search::folder_of(setting, 0, 1),
+                                                       system, setting.runs.front().system->secrets());
   if (!folder.ok()) return exit_with("search", folder.error(), Stage::kBeforeRun);
   search::Ledger ledger(setting.heading, *std::move(folder), setting.scope, {}, flags.options.bytes_max,
                         print_line);

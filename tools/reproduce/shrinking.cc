@@ -64,7 +64,7 @@ std::string job_words(const search::Job& job) {
 }
 
 Result<ShrinkResult> publish(const search::Shrunk& shrunk, const std::string& name,
-                             const std::filesystem::path& folder) {
+                             const std::filesystem::path& folder, const env::Secrets& secrets) {
   const ShrinkResult result{search::Cause(shrunk.events(), shrunk.example).sentence(shrunk.is_confirmed()),
                             shrunk.events().size(),
                             shrunk.job.times,
@@ -78,7 +78,7 @@ Result<ShrinkResult> publish(const search::Shrunk& shrunk, const std::string& na
   plan.name = name;
   plan.expect_faults = faults_expected(plan) / plan.rounds_repeat;
   Status status = campaign::write_settings(folder / report::file_names::kPlanGiven,
-                                           campaign::print_plan_in(folder, plan));
+                                           campaign::print_plan_in(folder, plan), secrets);
   if (status.ok())
     status = os::replace_file(folder / kResultFile, report::print_document(JsonFields::write(result)));
   return status.ok() ? Result<ShrinkResult>(result) : status.error();
@@ -106,8 +106,8 @@ std::optional<ShrinkResult> read_shrink_result(const std::filesystem::path& run)
 Result<std::optional<ShrinkResult>> shrink_run(const FailedRun& run, campaign::CampaignOptions loaded,
                                                const ShrinkOptions& options) {
   const MonotonicTime end = os::monotonic_now() + options.length;
-  const Result<search::Folder> folder =
-      search::Folder::open(run.directory / kShrunkFolder, loaded.plan.system.folder);
+  const Result<search::Folder> folder = search::Folder::open(
+      run.directory / kShrunkFolder, loaded.plan.system.folder, loaded.system->secrets());
   if (!folder.ok()) return folder.error();
   loaded.plan.name = "search";
   loaded.plan.stop_at_violation = true;
@@ -127,7 +127,8 @@ Result<std::optional<ShrinkResult>> shrink_run(const FailedRun& run, campaign::C
     folder->prune(planner.records(), {}, {}, kKeptBytesMax);
     std::optional<search::Shrunk> state = state_of(replays, planner, options.runs);
     if (state && state->has_repeated) {
-      const Result<ShrinkResult> published = publish(*state, run.plan.name, folder->path());
+      const Result<ShrinkResult> published =
+          publish(*state, run.plan.name, folder->path(), loaded.system->secrets());
       if (!published.ok()) return published.error();
       result = *published;
     }

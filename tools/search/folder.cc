@@ -39,7 +39,8 @@ fs::path Folder::place_of(const std::string& name, const std::string& identity) 
          fmt::format("{:016x}", stable_hash(identity)).substr(0, 12);
 }
 
-Result<Folder> Folder::open(const fs::path& path, std::optional<std::string> system) {
+Result<Folder> Folder::open(const fs::path& path, std::optional<std::string> system,
+                            const env::Secrets& secrets) {
   for (const char* part : {kRecords, kProblems}) {
     if (Status made = report::make_store_folder(path / part); !made.ok()) return made.error();
   }
@@ -49,7 +50,7 @@ Result<Folder> Folder::open(const fs::path& path, std::optional<std::string> sys
   if (::lockf(lock.get(), F_TLOCK, 0) != 0)
     return invalid_argument(fmt::format(
         "another search is using {}. Use --jobs to search faster, or another --store", path.string()));
-  return Folder(path, std::move(system), std::move(lock));
+  return Folder(path, std::move(system), std::make_shared<env::Secrets>(secrets), std::move(lock));
 }
 
 fs::path Folder::plan_of(std::size_t problem, std::size_t route) const {
@@ -59,12 +60,22 @@ fs::path Folder::plan_of(std::size_t problem, std::size_t route) const {
 
 Status Folder::write_record(const Record& record) const {
   return campaign::write_settings(path_ / kRecords / fmt::format("{:06}.json", record.job.number),
-                                  print_record(record));
+                                  print_record(record), *secrets_);
 }
 
 Result<Record> Folder::read_file(const fs::path& file) const {
   const Result<std::string> text = os::read_file(os::exact_path(file), kRecordBytesMax);
-  return text.ok() ? parse_record(*text, system_) : text.error();
+  Result<Record> record = text.ok() ? parse_record(*text, system_) : text.error();
+  // A merge of shards has no system to ask for its secrets.
+  const Result<std::string> published =
+      os::exact_path(file) == file ? text : os::read_file(file, kRecordBytesMax);
+  if (record.ok() && published.ok() && *published != *text) {
+    const Plan plan = record->job.plan();
+    for (const auto& [name, value] : plan.system.options) {
+      if (published->find(value) == std::string::npos) secrets_->learn(value);
+    }
+  }
+  return record;
 }
 
 Result<Record> Folder::read_record(std::uint64_t number) const {
@@ -110,11 +121,11 @@ Status Folder::write_problems(const std::vector<Problem>& problems) const {
       // One whole pass is enough to prove something.
       plan.expect_faults = faults_expected(plan) / plan.rounds_repeat;
       Status status = campaign::write_settings(*written.insert(file).first,
-                                               campaign::print_plan_in(file.parent_path(), plan),
-                                               env::Secrets::by_form(), os::Durable::kNo);
+                                               campaign::print_plan_in(file.parent_path(), plan), *secrets_,
+                                               os::Durable::kNo);
       if (status.ok())
         status = campaign::write_settings(*written.insert(file.replace_extension(".json")).first,
-                                          print_record(record), env::Secrets::by_form(), os::Durable::kNo);
+                                          print_record(record), *secrets_, os::Durable::kNo);
       if (!status.ok()) return status;
     }
   }

@@ -2,6 +2,7 @@
 // The folder of one search in the store: search/NAME/HASH (docs/guides/search.md). Each run adds one record
 // by a rename, so a search that is killed leaves whole files only.
 
+#include "controller/systems/secrets.h"
 #include "os/fd.h"
 #include "tools/search/doubts.h"
 #include "tools/search/problems.h"
@@ -18,12 +19,13 @@ class Folder {
   /// Within a store.
   [[nodiscard]] static std::filesystem::path place_of(const std::string& name, const std::string& identity);
   /// `system` is the system's folder; none: the one that each record names. kInvalidArgument: another search
-  /// is using the folder.
+  /// is using the folder. `secrets` are withheld from the records and the plans.
   [[nodiscard]] static Result<Folder> open(const std::filesystem::path& path,
-                                           std::optional<std::string> system);
+                                           std::optional<std::string> system,
+                                           const env::Secrets& secrets = env::Secrets::by_form());
   /// Only to read it, so it changes nothing and takes no lock.
   [[nodiscard]] Folder other(std::filesystem::path path) const {
-    return {std::move(path), system_, os::Fd()};
+    return {std::move(path), system_, secrets_, os::Fd()};
   }
 
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
@@ -50,13 +52,18 @@ class Folder {
   void remove_unrecorded(const std::deque<Record>& records) const;
 
  private:
-  Folder(std::filesystem::path path, std::optional<std::string> system, os::Fd lock)
-      : path_(std::move(path)), system_(std::move(system)), lock_(std::move(lock)) {}
+  Folder(std::filesystem::path path, std::optional<std::string> system, std::shared_ptr<env::Secrets> secrets,
+         os::Fd lock)
+      : path_(std::move(path)),
+        system_(std::move(system)),
+        secrets_(std::move(secrets)),
+        lock_(std::move(lock)) {}
 
   [[nodiscard]] Result<Record> read_file(const std::filesystem::path& file) const;
 
   std::filesystem::path path_;
   std::optional<std::string> system_;
+  std::shared_ptr<env::Secrets> secrets_;  ///< It learns what the records that were read have withheld.
   os::Fd lock_;
 };
 

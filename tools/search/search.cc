@@ -236,8 +236,9 @@ Result<Outcome> run_search(Setting setting, const Options& options, const Hooks&
   setting.scope.shards = options.shards;
   setting.scope.without = options.without;
   setting.scope.seed = options.seed ? *options.seed + options.shard : campaign::draw_seed();
-  Result<Folder> folder = Folder::open(options.store / folder_of(setting, options.shard, options.shards),
-                                       setting.scope.bases.front().system.folder);
+  Result<Folder> folder =
+      Folder::open(options.store / folder_of(setting, options.shard, options.shards),
+                   setting.scope.bases.front().system.folder, setting.runs.front().system->secrets());
   if (!folder.ok()) return folder.error();
   for (const std::string& note : setting.heading.notes) hooks.note("note: " + note);
   return Search(options, hooks, std::move(setting), *std::move(folder), report::describe_machine()).run();

@@ -55,7 +55,8 @@ std::vector<std::string> environment_with(const std::string& data_folder, std::v
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view name(*entry, std::strcspn(*entry, "="));
     // A CI job has its own tokens among the variables, and a node's log is stored as it is.
-    const bool is_secret = names_credential(name) || !find_credentials(*entry, Syntax::kOutput).empty();
+    const bool has_url = std::strstr(*entry, "://") != nullptr;
+    const bool is_secret = !find_credentials(*entry, has_url ? Syntax::kSettings : Syntax::kOutput).empty();
     if (name != "ORDEAL_DATA" && !is_secret) environment.emplace_back(*entry);
     std::erase_if(defaults,
                   [&](const std::string& other) { return other.substr(0, other.find('=')) == name; });

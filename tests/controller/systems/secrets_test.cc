@@ -20,13 +20,33 @@ Secrets learnt_from(std::string_view text, Syntax syntax = Syntax::kSettings) {
 }
 
 TEST(FoundSecrets, AreWithheldWhateverTheirLength) {
-  for (const char* text :
-       {"DB_PASSWORD=qz", "password: qz", "password = qz\r\n", R"({"apiToken": "qz"})",
-        "server --smtp-pass=qz", "[server, --password, qz]", R"(["server", "--password", "qz"])",
-        "- --password\n- qz\n", "redis://:qz@db", "app:qz@tcp(db)/app", "<password>qz</password>",
-        "requirepass qz", "Authorization: Bearer qz", "- name: DB_PASSWORD\n  value: qz",
-        "${DB_PASSWORD:-qz}", "password: two words qz # a note", "PASSWORD=a;qz", R"(password: "a\"qz")",
-        "mysql -uroot -pqz"})
+  for (const char* text : {"DB_PASSWORD=qz",
+                           "password: qz",
+                           "password = qz\r\n",
+                           R"({"apiToken": "qz"})",
+                           "server --smtp-pass=qz",
+                           "[server, --password, qz]",
+                           R"(["server", "--password", "qz"])",
+                           "- --password\n- qz\n",
+                           "redis://:qz@db",
+                           "app:qz@tcp(db)/app",
+                           "<password>qz</password>",
+                           "requirepass qz",
+                           "Authorization: Bearer qz",
+                           "- name: DB_PASSWORD\n  value: qz",
+                           "${DB_PASSWORD:-qz}",
+                           "password: two words qz # a note",
+                           "PASSWORD=a;qz",
+                           R"(password: "a\"qz")",
+                           "mysql -uroot -pqz",
+                           "A_PASSWORD='$uperqzS3'",
+                           "password: SECRETqz2024",
+                           "secret: >-\n  qz\n",
+                           "client_secret:\n  qz",
+                           "api_keys:\n  - 7d1fqz9ab2",
+                           "tokens: [a, e41b77qz09]",
+                           "CREATE USER app IDENTIFIED BY 'qz'",
+                           "ENV ADMIN_PASSWORD d0ckerqzPw7"})
     EXPECT_THAT(Secrets::by_form().mask_file(text, Syntax::kSettings), Not(HasSubstr("qz"))) << text;
 }
 
@@ -36,7 +56,8 @@ TEST(FoundSecrets, AreNotTheSettingsAroundThem) {
         "password: {secret: true, env: DB_PASSWORD}", "password: \"{{password}}\"", "PASSWORD=${DB_PASSWORD}",
         "password_file: /run/secrets/db", "token: none", "auth: trust", "password_encryption = scram-sha-256",
         "operations_per_key: 400", "GET http://db/api/v1beta1/notes", "private_key: tls.key",
-        "class: ThreadingHTTPServerWithTimeout", "proxy_pass http://web;",
+        "secrets:\n  - db_password\n", "password:\nport: 80\n", "class: ThreadingHTTPServerWithTimeout",
+        "proxy_pass http://web;",
         "image: shop@sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"})
     EXPECT_EQ(Secrets::by_form().mask_file(text, Syntax::kSettings), text);
 }
@@ -66,9 +87,20 @@ TEST(FoundSecrets, AreMaskedWhenALogShowsThemFirst) {
   EXPECT_EQ(secrets.mask(R"(issued {"access_token": "qz"} for Authorization: Bearer quince0815 in 3 ms)"),
             R"(issued {"access_token": "***"} for Authorization: Bearer *** in 3 ms)");
   for (const char* line :
-       {"invalid token: expected a number", "fencing token=33", "using password: YES",
-        "session=0x100000a3f2c0001", "idempotency_key=mkbcdfg0000012", "--- PASS: TestRead"})
+       {"GENERATED ROOT PASSWORD: ooquaiqzeeyohphaegh", "A password is generated for root: Tmp9qz!Zr2w",
+        "\x1b[32mpassword\x1b[0m=\x1b[1mqz\x1b[0m"})
+    EXPECT_THAT(secrets.mask(line), Not(HasSubstr("qz")));
+  for (const char* line : {"fencing token=1700000001234", "invalid token: expected a number",
+                           "fencing token=33", "using password: YES", "session=0x100000a3f2c0001",
+                           "idempotency_key=mkbcdfg0000012", "--- PASS: TestRead"})
     EXPECT_EQ(secrets.mask(line), line);
+}
+
+TEST(FoundSecrets, AreNotTheChoicesOfAnOption) {
+  Secrets secrets = learnt_from("");
+  EXPECT_EQ(secrets.mask_setting("auth_token", "simple"), "REDACTED");
+  secrets.allow("simple");
+  EXPECT_EQ(secrets.mask_setting("auth_token", "simple"), "simple");
 }
 
 TEST(FoundSecrets, StayApartInAHistory) {

@@ -106,7 +106,6 @@ TEST(SystemFolder, StoresNoPrivateFileAndNoSecret) {
   fs::permissions(from.write("start.sh", padding + "tangerine\nend"), fs::perms::owner_all);
   const IgnoreRules rules;
   const Secrets secrets = secret_of("tangerine");
-  EXPECT_TRUE(rules.covers_anything_in(from.path()));
   ASSERT_TRUE(copy_system_folder(from.path(), to.path(), {&rules, &secrets}).ok());
   EXPECT_FALSE(fs::exists(to.path() + "/.env"));
   EXPECT_FALSE(fs::exists(to.path() + "/settings"));

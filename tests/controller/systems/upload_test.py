@@ -109,6 +109,7 @@ class Upload(UploadTest):
             return
         self.assertEqual((private / "saved-data/n1/started").read_text(), SECRET["constant"])
         self.finish(self.start(*REPEAT), 254, "--system", "server.py", "tls.key")
+        self.finish(self.start(*REPEAT, "--system", "toy"), 254, "--set api_key=VALUE")
         shutil.copytree(private / "system", self.top / "upload/latest/.private/system")
         self.finish(self.start(*REPEAT), 254, "--set api_key=VALUE")
         shutil.rmtree(self.folder)
@@ -116,10 +117,25 @@ class Upload(UploadTest):
         self.assertIn(SECRET["option"], (private / "plan.executed.yaml").read_text())
 
 
+class WithoutKnownSecrets(UploadTest):
+    def test_what_the_programs_write_is_masked_too(self):
+        self.write("issue.py", """import os, sys
+text = '{"access_token": "%s"}' % "ecniuq-5180-ylper"[::-1]
+for folder in sys.argv[1:]:
+    open(os.path.join(folder, "session.json"), "w").write(text)
+print(text, flush=True)""")
+        command = "python3 {{folder}}/issue.py {{folder}} {{shared}}; exec sleep infinity"
+        self.describe(node={"processes": {"db": ["sh", "-c", command]}})
+        self.assert_clean(self.finish(self.start_run(), 0), self.upload())
+        for name in "system/session.json", "system-shared/session.json", "nodes/n1/db.log":
+            self.assertIn("access_token", (self.stored / name).read_text())
+
+
 class Search(UploadTest):
     def test_a_search_keeps_its_options_apart(self):
-        self.describe(options={"api_key": "none"})
-        search = ["search", "--system", "toy", "--set", "api_key=" + SECRET["option"], "--for=3s", "--jobs=1"]
+        self.describe(options={"admin": "none"},
+                      client=["python3", "-S", "client.py", "--password", "{{admin}}"])
+        search = ["search", "--system", "toy", "--set", "admin=" + SECRET["option"], "--for=3s", "--jobs=1"]
         output = "".join(self.start(*search).communicate(timeout=200)[0] for _ in range(2))
         self.assertNotIn("another search", output)
         self.assertTrue(list((self.top / "store").rglob(".private/0*.json")), output)

@@ -49,7 +49,7 @@ class PlanMaker {
                         option));
     }
     for (const auto& [option, value] : written.system.options) {
-      if (env::Secrets::by_form().mask_setting(option, value) != value)
+      if (made->system->secrets().mask_setting(option, value) != value)
         return invalid_argument(
             fmt::format("an experiment stores its settings, and the option '{}' seems to be a credential. "
                         "Declare it as a secret in system.yaml, and pass its value in that variable",
