@@ -133,7 +133,9 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
     }
     flush_replies(send);
     out_.next_wake = next_wake;
-    if (!failed_) identity_.finish(clock(), leader_ != kNoNode, {batch_, issued_ + 1, durable_}, out_);
+    if (!failed_)
+      identity_.finish(clock(), {leader_ != kNoNode, [this](NodeId node) { return is_lost(node); }},
+                       {batch_, issued_ + 1, durable_}, out_);
     if (!batch_.empty()) out_.writes.push_back({++issued_, std::exchange(batch_, {})});
     rng_ = nullptr;
     return std::move(out_);  // A vector that was moved from is empty: ready for the next step.
@@ -150,6 +152,14 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
 
   /// Forgets what this node has acknowledged, voted and promised.
   virtual void forget_peer(NodeId node) = 0;
+  /// Whether `node` is a voter whose folder is not the one that speaks for it.
+  [[nodiscard]] virtual bool is_lost(NodeId node) const = 0;
+
+  /// A membership that the node replays on its way may be long gone.
+  [[nodiscard]] bool has_caught_up() const {
+    return heard_commit_ > LogIndex() && executed_ >= heard_commit_;
+  }
+  void hear_commit(LogIndex commit) { heard_commit_ = std::max(heard_commit_, commit); }
 
   /// Fills in what the node says of its repair.
   void tell_repair(const std::vector<NodeId>& voters, const Folders& folders, ProtocolStatus& status) const {
@@ -391,6 +401,7 @@ class LogReplica : public Protocol, public LeadershipControl, public MembershipC
   Now now_;
   Rng* rng_ = nullptr;
   Output out_;
+  LogIndex heard_commit_;           ///< the highest that a leader has told of
   bool is_for_this_folder_ = true;  ///< of the message that is being handled
 };
 

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <condition_variable>
 #include <filesystem>
 #include <mutex>
@@ -19,7 +20,9 @@ namespace {
 constexpr SnapshotId kCopyId{1};
 constexpr std::uint32_t kCopyPartBytes = 1024 * 1024;
 constexpr const char* kHowToGrow =
-    "Start this node. Then start the others with empty data folders, and add them with POST /v1/members.";
+    "Do not repeat this on the others. Start this node, start them with empty data folders, and add them "
+    "with "
+    "POST /v1/members.";
 
 /// A storage whose every step is waited for.
 class OpenedFolder : private StorageSink {
@@ -132,6 +135,22 @@ Status continue_from_copy(const NodeOptions& options, const OpenFolder& open_fol
       folder, [&](std::uint64_t offset) { return copy.read_part(offset); }, copy.applied(), log);
 }
 
+/// Whether the store has a record that `founding` does not replace. That also finds the data of another
+/// protocol.
+Result<bool> has_other_records(const StoreView& store, const Batch& founding) {
+  bool has_other = false;
+  for (const Space space : {Space::kLog, Space::kState}) {
+    const Status scanned = store.scan(space, "", "", [&](std::string_view key, std::string_view /*value*/) {
+      has_other = has_other || std::ranges::none_of(founding.changes, [&](const Batch::Change& change) {
+                    return change.space == space && change.key == key;
+                  });
+      return !has_other;
+    });
+    if (!scanned.ok()) return scanned.error();
+  }
+  return has_other;
+}
+
 Status found_cluster(const NodeOptions& options, const OpenFolder& open_folder) {
   const bool is_in_place = options.command == NodeCommand::kContinue && options.operands.empty();
   if (std::error_code error; is_in_place && !std::filesystem::exists(options.data, error))
@@ -142,7 +161,9 @@ Status found_cluster(const NodeOptions& options, const OpenFolder& open_folder) 
   Result<Refounding> own = refound(options, folder.view(), folder.applied());
   if (!own.ok()) return own.error();
   if (is_in_place) return own->keeps_data ? folder.write(std::move(own->batch)) : has_no_data(options.data);
-  if (own->keeps_data) {
+  const Result<bool> has_other = has_other_records(folder.view(), own->batch);
+  if (!has_other.ok()) return has_other.error();
+  if (own->keeps_data || *has_other) {
     return invalid_argument(fmt::format(
         "{} has data, which this command would replace. Give an empty folder as --data", options.data));
   }

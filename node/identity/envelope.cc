@@ -16,6 +16,7 @@ std::optional<Parcel> decode_introduction(Decoder& in) {
   introduction.past = static_cast<Introduction::Past>(in.u8());
   introduction.cluster = in.id<ClusterId>();
   introduction.has_leader = in.boolean();
+  introduction.is_lost = in.boolean();
   introduction.founders = decode_folders(in);
   if (!in.finished() || introduction.past > Introduction::Past::kMember) return std::nullopt;
   return introduction;
@@ -49,6 +50,7 @@ Bytes encode(const Introduction& introduction) {
   out.u8(static_cast<std::uint8_t>(introduction.past));
   out.id(introduction.cluster);
   out.boolean(introduction.has_leader);
+  out.boolean(introduction.is_lost);
   encode_folders(out, introduction.founders);
   return std::move(out).take();
 }

@@ -16,7 +16,7 @@ struct Envelope {
   ClusterId cluster;
   FolderId from;
   FolderId to;            ///< the folder from which the sender heard last under the receiver's name
-  std::string_view body;  ///< the core's message
+  std::string_view body;  ///< the core's message. Empty: the sender only says which cluster it belongs to
 };
 
 /// "Is there a cluster?" A node asks this until it belongs to one.
@@ -36,7 +36,8 @@ struct Introduction {
   Past past = Past::kNone;
   ClusterId cluster;
   bool has_leader = false;
-  Folders founders;  ///< the cluster's first voters
+  Folders founders;      ///< the cluster's first voters
+  bool is_lost = false;  ///< the name of the node that has asked votes with another folder
 };
 
 using Parcel = std::variant<Envelope, Inquiry, Introduction>;

@@ -13,6 +13,7 @@ namespace {
 /// Rounds of inquiries for which an answer counts. Peers that were emptied and repaired one after the other
 /// must not add up to a first start.
 constexpr std::uint64_t kAnswerRounds = 10;
+constexpr Duration kGreetEvery = seconds(1);
 
 FolderId random_folder(Rng& rng) {
   return FolderId(rng.next() | 1);
@@ -117,13 +118,18 @@ Identity::Heard Identity::hear(const PeerMessage& message) {
 }
 
 Identity::Heard Identity::hear(NodeId from, const Envelope& envelope) {
-  if (!has_cluster()) return {.is_other_folder = note_folder(from, envelope.from)};
+  if (!has_cluster()) {
+    members_.insert(from);
+    empty_peers_.erase(from);
+    return {.is_other_folder = note_folder(from, envelope.from)};
+  }
   if (envelope.cluster != *record_.cluster) {
     if (strangers_.insert(from).second)
       events_.push_back({"other-cluster", fmt::format("{} belongs to another cluster", node_name(from))});
     return {};
   }
-  return {.body = envelope.body,
+  const bool is_greeting = envelope.body.empty() && envelope.cluster != ClusterId();
+  return {.body = is_greeting ? std::nullopt : std::optional(envelope.body),
           .is_other_folder = note_folder(from, envelope.from),
           .is_for_this_folder = envelope.to == record_.folder};
 }
@@ -139,10 +145,12 @@ Identity::Heard Identity::hear(NodeId from, const Introduction& introduction) {
   if (introduction.past == Introduction::Past::kMember) {
     empty_peers_.erase(from);
   } else {
+    members_.erase(from);
     empty_peers_[from] = {introduction.from, round_};
   }
   if (introduction.past == Introduction::Past::kNone) return {};
   knows_of_cluster_ = true;
+  is_told_lost_ = is_told_lost_ || introduction.is_lost;
   // Without a leader there is nothing to join yet. A node that stays empty can still join the cluster that an
   // operator continues in this one's place.
   const bool is_founder = folder_of(introduction.founders, config_.self) == record_.folder;
@@ -154,6 +162,10 @@ Identity::Heard Identity::hear(NodeId from, const Introduction& introduction) {
 
 std::vector<NodeId> Identity::awaited_peers() const {
   std::vector<NodeId> awaited = config_.peers;
+  // The flags may be older than the cluster's members.
+  for (const NodeId node : members_) {
+    if (std::ranges::count(awaited, node) == 0) awaited.push_back(node);
+  }
   std::erase_if(awaited, [this](NodeId node) {
     const auto peer = empty_peers_.find(node);
     return node == config_.self ||
@@ -186,7 +198,7 @@ std::optional<Identity::Founders> Identity::enter_cluster() {
   }
   if (folder_of(record_.founders, config_.self) == record_.folder) {
     move_to(Stage::kVoting);
-  } else if (knows_of_cluster_ && std::ranges::count(config_.voters, config_.self) > 0) {
+  } else if (is_told_lost_ || (knows_of_cluster_ && std::ranges::count(config_.voters, config_.self) > 0)) {
     move_to(Stage::kRecovering);
   }
   if (!has_cluster()) return std::nullopt;
@@ -200,7 +212,7 @@ std::optional<Identity::Founders> Identity::enter_cluster() {
 
 // --- The end of a step ------------------------------------------------------------------------------------
 
-void Identity::finish(MonotonicTime now, bool has_leader, const Writes& writes, Output& out) {
+void Identity::finish(MonotonicTime now, const Outlook& outlook, const Writes& writes, Output& out) {
   if (!std::exchange(is_stored_, true)) {
     write(record_, writes.batch);
     written_ = writes.ticket;
@@ -212,19 +224,25 @@ void Identity::finish(MonotonicTime now, bool has_leader, const Writes& writes, 
   }
   for (Event& event : events_) out.events.push_back(std::move(event));
   events_.clear();
-  send(now, has_leader, out);
+  send(now, outlook, out);
 }
 
 /// Everything waits for the record, because the peers rely on the ids that they are told.
-void Identity::send(MonotonicTime now, bool has_leader, Output& out) {
+void Identity::send(MonotonicTime now, const Outlook& outlook, Output& out) {
   for (const auto& [node, folder] : inquiries_) {
     using Past = Introduction::Past;
     const Past past = has_cluster() ? Past::kMember : knows_of_cluster_ ? Past::kLost : Past::kNone;
-    const Introduction answer{record_.folder, folder,          past, record_.cluster.value_or(ClusterId()),
-                              has_leader,     record_.founders};
+    const Introduction answer{record_.folder,
+                              folder,
+                              past,
+                              record_.cluster.value_or(ClusterId()),
+                              outlook.has_leader,
+                              record_.founders,
+                              has_cluster() && outlook.is_lost(node)};
     out.sends.push_back({node, encode(answer), written_});
   }
   inquiries_.clear();
+  if (has_cluster() && outlook.has_leader) look_for_strangers(now, out);
   if (has_cluster()) return;
   if (!asked_at_ || now >= *asked_at_ + config_.ask_every) {
     asked_at_ = now;
@@ -236,6 +254,26 @@ void Identity::send(MonotonicTime now, bool has_leader, Output& out) {
     for (const NodeId node : asked) out.sends.push_back({node, encode(Inquiry{record_.folder}), written_});
   }
   out.next_wake = std::min(out.next_wake, *asked_at_ + config_.ask_every);
+}
+
+/// A cluster that a command has made sends nothing to its peers. If each of them got such a command, each
+/// would serve its own history unnoticed.
+void Identity::look_for_strangers(MonotonicTime now, Output& out) {
+  if (record_.founders.size() != 1 || (asked_at_ && now < *asked_at_ + kGreetEvery)) return;
+  asked_at_ = now;
+  for (const NodeId node : config_.peers) {
+    if (node != config_.self && !heard_.contains(node)) out.sends.push_back({node, seal(node, {}), written_});
+  }
+}
+
+std::string Identity::advice_on_flags(const std::vector<NodeId>& voters) const {
+  std::vector<NodeId> missing = voters;
+  std::erase_if(missing, [this](NodeId node) { return std::ranges::count(config_.peers, node) > 0; });
+  if (missing.empty() || config_.peers.empty()) return {};
+  return fmt::format(
+      "This node has no --peer for these voters: {}. Add them before its next start. With an empty data "
+      "folder, it could otherwise take that start for the first one.",
+      names_of(missing));
 }
 
 std::string Identity::advice(const std::vector<NodeId>& voters, const Folders& folders,
@@ -255,7 +293,7 @@ std::string Identity::advice(const std::vector<NodeId>& voters, const Folders& f
         names_of(awaited));
   }
   if (has_leader) {
-    if (!is_recovering()) return {};
+    if (!is_recovering()) return advice_on_flags(voters);
     return "This node has lost its data, and the leader repairs it. If it is not a member, add it with POST "
            "/v1/members.";
   }

@@ -8,6 +8,7 @@
 #include "node/identity/envelope.h"
 #include "node/protocol.h"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -90,8 +91,14 @@ class Identity {
     Ticket ticket;  ///< that the batch will get
     Ticket durable;
   };
+  /// What the core knows of its cluster.
+  struct Outlook {
+    bool has_leader = false;
+    /// Whether the node is a voter whose folder is not the one that speaks for it.
+    std::function<bool(NodeId)> is_lost = [](NodeId /*node*/) { return false; };
+  };
   /// Adds this step's record, messages and events, and brings `out.next_wake` forward if it must.
-  void finish(MonotonicTime now, bool has_leader, const Writes& writes, Output& out);
+  void finish(MonotonicTime now, const Outlook& outlook, const Writes& writes, Output& out);
 
   /// What an operator should know or do, given the core's voters. Empty: nothing.
   [[nodiscard]] std::string advice(const std::vector<NodeId>& voters, const Folders& folders,
@@ -121,7 +128,9 @@ class Identity {
   [[nodiscard]] bool may_found() const;
   void found();
   void move_to(Stage stage);
-  void send(MonotonicTime now, bool has_leader, Output& out);
+  void send(MonotonicTime now, const Outlook& outlook, Output& out);
+  void look_for_strangers(MonotonicTime now, Output& out);
+  [[nodiscard]] std::string advice_on_flags(const std::vector<NodeId>& voters) const;
 
   IdentityConfig config_;
   Record record_;
@@ -137,6 +146,8 @@ class Identity {
 
   // While it has no cluster.
   bool knows_of_cluster_;
+  bool is_told_lost_ = false;
+  std::set<NodeId> members_;  ///< whose last message was of a cluster
   std::map<NodeId, EmptyPeer> empty_peers_;
   std::optional<Introduction> invitation_;
   std::uint64_t round_ = 0;

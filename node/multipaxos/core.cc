@@ -150,7 +150,10 @@ ProtocolStatus Core::status() const {
   // Until a new leader has chosen what phase 1 found, nobody is answered.
   status.serving = leader_ != kNoNode && (!leads() || chosen() >= proposing_->settled);
   tell_repair(members().voters, members().folders, status);
-  status.figures = {{"ballot-node", promised_.node.value()}, {"open-slots", slots_.last() - chosen()}};
+  const Entry* open = slots_.find(chosen() + 1);
+  status.figures = {{"ballot-node", promised_.node.value()},
+                    {"open-slots", slots_.last() - chosen()},
+                    {"open-round", open == nullptr ? 0 : open->ballot.round}};
   status.term = Term{promised_.round};
   status.leader = leader_;
   status.commit = chosen();

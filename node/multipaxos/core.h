@@ -307,6 +307,7 @@ class Core final : public LogReplica<MultiPaxosConfig>, public kv::Viewable {
   void enter_cluster();
   [[nodiscard]] Seat seat() const;
   void forget_peer(NodeId node) override;
+  [[nodiscard]] bool is_lost(NodeId node) const final;
   void repair_voters();
 
   PlantSet plants_;

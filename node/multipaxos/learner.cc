@@ -26,6 +26,7 @@ void Core::choose() {
 }
 
 void Core::follow_chosen(NodeId leader, LogIndex leader_chosen) {
+  hear_commit(leader_chosen);
   // Simple 2.3, made cheap: a leader proposes one value in a slot, so that its word "chosen up to here" is
   // enough for who accepted that very proposal. A value of an older ballot may be another one.
   while (chosen() < leader_chosen) {

@@ -111,10 +111,12 @@ Result<std::unique_ptr<Protocol>> make_multipaxos(MultiPaxosConfig config, const
 }
 
 Result<Refounding> refound(NodeId self, const StoreView& store, LogIndex applied, Rng& rng) {
-  if (const Result<Ballot> promised = read_promise(store); !promised) return promised.error();
+  const Result<Ballot> promised = read_promise(store);
+  if (!promised) return promised.error();
   Result<std::optional<Slots>> slots = Slots::open(store, applied, 0);
   if (!slots) return slots.error();
   Refounding result;
+  if (*promised != Ballot{}) result.batch.put(Space::kLog, Bytes(kPromiseKey), encode_promise(*promised));
   Members alone{{self}, {}, Identity::found_alone(self, rng, result.batch)};
   if (!slots->has_value()) *slots = Slots::create(store, 0, applied, alone, result.batch);
   result.keeps_data = (*slots)->last() > LogIndex();

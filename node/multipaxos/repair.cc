@@ -20,18 +20,22 @@ void Core::enter_cluster() {
 }
 
 Seat Core::seat() const {
-  const Members& latest = slots_.eras().latest().members;
-  if (latest.is_voter(config_.self) && !counts(latest, config_.self)) return Seat::kTaken;
+  if (is_lost(config_.self)) return Seat::kTaken;
   if (installing_) return Seat::kUnsettled;
   // After a restart, only the executed slots are known to be chosen. If the other nodes that knew more then
   // lost their data, the rest would wait for a quorum of the old folders for ever.
   const Members& executed = slots_.eras().at(executed_ + 1);
   if (counts(executed, config_.self)) return Seat::kOwn;
   const bool is_learner = executed.is_member(config_.self) && !executed.is_voter(config_.self);
-  return is_learner ? Seat::kLearner : Seat::kUnsettled;
+  return is_learner && has_caught_up() ? Seat::kLearner : Seat::kUnsettled;
 }
 
 // --- The others ------------------------------------------------------------------------------------------
+
+bool Core::is_lost(NodeId node) const {
+  const Members& latest = slots_.eras().latest().members;
+  return latest.is_voter(node) && !counts(latest, node);
+}
 
 void Core::forget_peer(NodeId node) {
   willing_.erase(node);

@@ -40,7 +40,10 @@ std::optional<MessageWords> read_payload(const ProtocolRow& row, std::string_vie
   if (row.refound == nullptr) return row.read_message(payload);
   const std::optional<Parcel> parcel = decode_parcel(payload);
   if (!parcel) return std::nullopt;
-  if (const auto* envelope = std::get_if<Envelope>(&*parcel)) return row.read_message(envelope->body);
+  if (const auto* envelope = std::get_if<Envelope>(&*parcel)) {
+    if (!envelope->body.empty() || payload.empty()) return row.read_message(envelope->body);
+    return MessageWords{"greeting", "greeting", "the sender says which cluster it belongs to"};
+  }
   if (const auto* introduction = std::get_if<Introduction>(&*parcel))
     return MessageWords{"introduction", "introduction", to_text(*introduction)};
   return MessageWords{"inquiry", "inquiry", "the sender is empty, and asks whether there is a cluster"};

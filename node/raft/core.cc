@@ -196,6 +196,7 @@ ProtocolStatus Core::status() const {
   }
   status.serving = leader_ != kNoNode;
   tell_repair(members().voters, members().folders, status);
+  status.figures = {{"last-term", log_.last_term().value()}};
   status.term = term_;
   status.leader = leader_;
   status.commit = commit_;

@@ -278,8 +278,7 @@ class Core final : public LogReplica<RaftConfig>, public kv::Viewable {
   void enter_cluster();
   [[nodiscard]] Seat seat() const;
   void forget_peer(NodeId node) override;
-  /// Whether `node` is a voter whose folder is not the one that speaks for it.
-  [[nodiscard]] bool is_lost(NodeId node) const;
+  [[nodiscard]] bool is_lost(NodeId node) const final;
   void repair_voters();
 
   // --- transfer.cc ---------------------------------------------------------------------------------------

@@ -26,6 +26,7 @@ void Core::handle(NodeId from, Term term, Append& m) {
   // No leader has entries of a term after its own.
   if (m.prev_term > term || (!m.entries.empty() && m.entries.back().term > term)) return drop_malformed(from);
   if (!hear_leader(from)) return;
+  hear_commit(m.commit);
   if (installing_) return;  // The log's new beginning is not on disk yet; the leader will try again.
   // PLANT R12, continued: figure 2 to the letter, which does not look at commitIndex before it deletes.
   if (m.prev_index < commit_ && !plants_.has(Bug::kR12)) {
@@ -110,6 +111,7 @@ void Core::follow_commit(LogIndex leader_commit) {
   // Raft 5.3, figure 2: min(leaderCommit, index of last new entry). Beyond what this leader has verified, the
   // log may hold entries that it will cut.
   LogIndex limit = verified_;
+  hear_commit(leader_commit);
   // PLANT R11: whatever the log holds is taken for the leader's.
   if (plants_.has(Bug::kR11)) limit = log_.last_index();
   commit_to(std::min(leader_commit, limit));

@@ -26,7 +26,8 @@ Seat Core::seat() const {
   const Configuration& executed = log_.configuration_at(executed_);
   if (executed.joint()) return Seat::kUnsettled;
   if (votes_in(executed)) return Seat::kOwn;
-  return node_list::holds(executed.learners, config_.self) ? Seat::kLearner : Seat::kUnsettled;
+  return node_list::holds(executed.learners, config_.self) && has_caught_up() ? Seat::kLearner
+                                                                              : Seat::kUnsettled;
 }
 
 // --- The others ------------------------------------------------------------------------------------------

@@ -94,7 +94,7 @@ class Server : public Protocol, public kv::Viewable {
   void tend_identity(Now now, Output& out) {
     static_cast<void>(identity_.enter_cluster());  // Ignored: the clients know the members.
     Batch batch;
-    identity_.finish(now.monotonic, /*has_leader=*/false, {batch, written_ + 1, durable_}, out);
+    identity_.finish(now.monotonic, {}, {batch, written_ + 1, durable_}, out);
     if (!batch.empty()) out.writes.push_back({++written_, std::move(batch)});
   }
 

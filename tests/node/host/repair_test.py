@@ -283,7 +283,10 @@ class Redlock(Nodes):
         self.until(lambda: "no peer can restore" in self.status(1).get("advice", ""))
         self.assertEqual(self.ask(1, "POST", "/v1/txn", acquire)[0], 503)
         self.assertEqual(self.ask(1, "GET", "/v1/kv/resource")[0], 503)
-        self.kill(1)
+        self.kill(1, 2)
+        self.protocol = "raft"
+        self.assertIn("has data", self.run_command(2, "init", code=254))
+        self.protocol = "redlock"
         self.run_command(1, "init")
         self.start(1)
         self.assertTrue(self.served(1, "POST", "/v1/txn", acquire)["committed"])

@@ -212,6 +212,59 @@ TYPED_TEST(Repair, AContinuedClusterAndTheOldOneIgnoreEachOther) {
   EXPECT_THAT(this->status(3).advice, HasSubstr("another cluster"));
 }
 
+TYPED_TEST(Repair, NodesThatWereEachContinuedNoticeEachOther) {
+  auto& cluster = this->found();
+  for (const std::uint32_t node : {1, 2, 3}) cluster.kill(node);
+  for (const std::uint32_t node : {1, 2, 3}) {
+    auto& host = cluster.host(node);
+    host.store.write(TypeParam::kRefound(NodeId(node), host.store, host.applied(), host.rng).value().batch);
+    host.store.sync(1);
+  }
+  cluster.wire.clear();
+  for (const std::uint32_t node : {1, 2, 3}) cluster.restart(node);
+  cluster.elapse(kAWhile);
+  EXPECT_THAT(this->status(1).advice, HasSubstr("another cluster of the same name: n2, n3"));
+}
+
+TYPED_TEST(Repair, AnEmptiedVoterThatOnceJoinedIsToldOfItsLoss) {
+  auto& cluster = this->found();
+  cluster.kill(1);
+  cluster.host(3).config.voters.clear();
+  cluster.wipe(3);
+  cluster.elapse(kAWhile);
+  EXPECT_TRUE(this->status(3).recovering);
+}
+
+TYPED_TEST(Repair, AnEmptyNodeWithOldFlagsWaitsForAMemberThatHasSpoken) {
+  auto& cluster = this->found();
+  for (const std::uint32_t node : {1, 2, 3}) cluster.wipe(node);
+  cluster.step(1, {PeerMessage{NodeId(4), seal(ClusterId(7), FolderId(7), FolderId(), "heartbeat")}});
+  cluster.elapse(kAWhile);
+  EXPECT_EQ(cluster.leader(), nullptr);
+  EXPECT_THAT(this->status(1).advice, HasSubstr("waits for an answer from n4"));
+}
+
+TYPED_TEST(Repair, AVoterThatWasOnceALearnerIsRepairedOnlyWhenItVotes) {
+  auto& cluster = this->found();
+  for (auto& [id, host] : cluster.hosts()) host.config.snapshot_every = 1000;
+  for (const std::uint32_t node : {1, 2, 3}) {
+    cluster.kill(node);
+    cluster.restart(node);
+  }
+  cluster.elect(1);
+  ASSERT_TRUE(cluster.change(1, {1, 2}, {3}).ok());
+  cluster.elapse(kAWhile);
+  for (int i = 0; i < 100; ++i) cluster.propose(1, Bytes(20'000, 'x'));
+  cluster.elapse(kAWhile);
+  ASSERT_TRUE(cluster.change(1, {1, 2, 3}).ok());
+  cluster.elapse(kAWhile);
+  cluster.host(3).events.clear();
+  cluster.wipe(3);
+  cluster.elapse(kAWhile);
+  EXPECT_TRUE(this->votes(3));
+  EXPECT_EQ(std::ranges::count(cluster.host(3).events, "recovered", &Event::name), 1);
+}
+
 using RaftRepair = Repair<WithRaft>;
 
 TEST_F(RaftRepair, ThePlantedOldMatchKeepsAFollowerEmpty) {
