@@ -31,14 +31,16 @@ def free_port_prefixes():
         return True
 
     # These lie below the ports that the kernel hands out.
-    prefixes = (n for n in range(2000 + os.getpid() % 900, 3200) if all(is_free(n * 10 + i) for i in range(1, 5)))
+    prefixes = (n for n in range(2000 + os.getpid() % 900, 3200)
+                if all(is_free(n * 10 + i) for i in range(1, 5)))
     return next(prefixes), next(prefixes)
 
 
 class StoreGuide(unittest.TestCase):
     def start_shell(self, folder):
         path = os.path.dirname(os.path.abspath(os.environ["ORDEAL_NODE"])) + os.pathsep + os.environ["PATH"]
-        shell = subprocess.Popen(["bash"], cwd=folder, env={**os.environ, "PATH": path, "no_proxy": "*"}, text=True,
+        shell = subprocess.Popen(["bash"], cwd=folder, env={**os.environ, "PATH": path, "no_proxy": "*"},
+                                 text=True,
                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                  start_new_session=True)
         self.addCleanup(shell.communicate)
@@ -58,7 +60,8 @@ class StoreGuide(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         script = pathlib.Path(folder.name, "node")
-        script.write_text(re.search(r"^```sh\n(.*?)^```", text, re.M | re.S)[1].replace('"$@"', flags + ' "$@"'))
+        written = re.search(r"^```sh\n(.*?)^```", text, re.M | re.S)[1]
+        script.write_text(written.replace('"$@"', flags + ' "$@"'))
         script.chmod(0o755)
         shell = self.start_shell(folder.name)
         blocks = "".join(re.findall(r"^```console\n(.*?)^```", text, re.M | re.S))

@@ -191,7 +191,8 @@ class Protocol(Case):
                    r'\nsend .*"init"', r'\nrecv .*"echo_ok"', r'\nn0: .*"echo"')
 
     def test_a_node_gets_no_credential_of_the_shell(self):
-        variables = {"DEPLOY_TOKEN": "quince", "DATABASE": "postgres://app:quince@db/app", "TOKEN_TTL": "pear"}
+        variables = {"DEPLOY_TOKEN": "quince", "DATABASE": "postgres://app:quince@db/app",
+                     "TOKEN_TTL": "pear"}
         with unittest.mock.patch.dict(ENVIRONMENT, variables):
             output = self.check("variables", "-w echo --log-stderr", 0, "pear")
         self.assertNotIn("quince", output)

@@ -41,7 +41,8 @@ class Nodes(unittest.TestCase):
 
     def command(self, n, *more):
         words = [os.environ["ORDEAL_NODE"], "--id", f"n{n}", "--cluster", "test", "--data", str(self.data(n)),
-                 "--protocol", self.protocol, "--listen", self.address(n), "--peer-listen", self.address(n + 3)]
+                 "--protocol", self.protocol, "--listen", self.address(n),
+                 "--peer-listen", self.address(n + 3)]
         for peer in 1, 2, 3:
             words += ["--peer", f"n{peer}={self.address(peer + 3)}/{self.address(peer)}"]
         return [*words, *self.flags, *more]
@@ -75,7 +76,8 @@ class Nodes(unittest.TestCase):
         path.write_bytes(content[:middle] + b"damage" * 4 + content[middle + 24:])
 
     def run_command(self, n, *words, code=0):
-        result = subprocess.run(self.command(n, *words), capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+        result = subprocess.run(self.command(n, *words), capture_output=True, text=True,
+                                timeout=PATIENCE_SECONDS)
         self.assertEqual(result.returncode, code, result.stderr)
         return result.stdout + result.stderr
 
@@ -118,7 +120,8 @@ class Nodes(unittest.TestCase):
         self.start(1, 2, 3)
         for key in range(keys):
             self.put(1, key, "v" * 1000)
-        self.until(lambda: len({(it.get("applied"), it.get("digest")) for it in map(self.status, (1, 2, 3))}) == 1)
+        self.until(lambda: len({(it.get("applied"), it.get("digest"))
+                                for it in map(self.status, (1, 2, 3))}) == 1)
 
     def await_repair(self, n):
         self.until(lambda: "recovered" in self.status(n).get("events", {}))
@@ -232,12 +235,14 @@ class Raft(LogProtocol, Nodes):
         backup = self.folder / "backup"
         self.run_command(1, "backup", self.address(1), str(backup))
         self.assertIn("exists", self.run_command(1, "backup", self.address(1), str(backup), code=254))
-        self.assertIn("cannot connect", self.run_command(1, "backup", self.address(2), f"{backup}2", code=255))
+        self.assertIn("cannot connect",
+                      self.run_command(1, "backup", self.address(2), f"{backup}2", code=255))
         self.assertIn("in use by another process", self.run_command(1, "continue", code=255))
         self.kill(1)
         for words in ["init"], ["restore", str(backup)]:
             self.assertIn("has data", self.run_command(1, *words, code=254))
-        self.assertIn("is not a backup", self.run_command(2, "restore", str(self.folder / "n1.log"), code=254))
+        self.assertIn("is not a backup",
+                      self.run_command(2, "restore", str(self.folder / "n1.log"), code=254))
         backup.write_bytes(backup.read_bytes()[:-1])
         self.assertIn("cut short", self.run_command(2, "restore", str(backup), code=3))
         self.assertEqual([path.name for path in self.folder.glob("backup*")], ["backup"])
