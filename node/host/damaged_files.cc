@@ -61,7 +61,7 @@ Status DamagedFiles::move_files() {
   if (Status listed = moved(env_.GetChildren(directory_, &names)); !listed.ok()) return listed;
   for (const std::string& name : names) {
     if (!is_database_file(name)) continue;
-    const Status status = moved(env_.RenameFile(path(name), path(kMovingFolder) + "/" + name));
+    Status status = moved(env_.RenameFile(path(name), path(kMovingFolder) + "/" + name));
     if (!status.ok()) return status;
   }
   // A part of the old database must not come back once the verdict is gone.

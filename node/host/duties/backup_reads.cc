@@ -53,7 +53,8 @@ void BackupReads::read(const BackupCall& call, std::optional<LogIndex> applied, 
 bool BackupReads::take(Input& input) {
   if (const auto* taken = std::get_if<SnapshotTaken>(&input)) return pinned_.contains(taken->id);
   auto* chunk = std::get_if<SnapshotChunk>(&input);
-  const auto found = chunk == nullptr ? pinned_.end() : pinned_.find(chunk->id);
+  if (chunk == nullptr) return false;
+  const auto found = pinned_.find(chunk->id);
   if (found == pinned_.end() || !found->second.reply) return false;
   Pinned& pinned = found->second;
   if (chunk->last) pinned.until = MonotonicTime();

@@ -4,6 +4,7 @@
 #include "tests/node/host/faulty_file_system.h"
 #include "tests/node/host/recording_sink.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <spdlog/spdlog.h>
 
@@ -51,7 +52,8 @@ class DamagedStorage {
     std::map<std::string, Bytes> files;
     if (disk.list(folder, names) != test::DiskError::kNone) return files;
     for (const std::string& name : names) {
-      if (name.ends_with(".log") || name.ends_with(".sst")) files[name] = *disk.content(folder + "/" + name);
+      if (name.ends_with(".log") || name.ends_with(".sst"))
+        files[name] = *disk.content(fmt::format("{}/{}", folder, name));
     }
     return files;
   }

@@ -32,7 +32,7 @@ class Repair : public ::testing::Test {
   using Cluster = typename With::Cluster;
 
   /// The nodes have asked each other, and no answer has arrived yet.
-  Cluster& start(std::uint32_t nodes = 3, std::vector<std::string> plants = {}) {
+  Cluster& start(std::uint32_t nodes = 3, const std::vector<std::string>& plants = {}) {
     const auto tweak = [](typename Cluster::Config& config) {
       config.peers = config.voters;
       config.snapshot_every = 8;
@@ -41,8 +41,8 @@ class Repair : public ::testing::Test {
     return cluster_.emplace(typename Cluster::Options{.nodes = nodes, .plants = plants, .tweak = tweak});
   }
   /// n1 leads.
-  Cluster& found(std::uint32_t nodes = 3, std::vector<std::string> plants = {}) {
-    start(nodes, std::move(plants)).settle();
+  Cluster& found(std::uint32_t nodes = 3, const std::vector<std::string>& plants = {}) {
+    start(nodes, plants).settle();
     cluster_->elect(1);
     return *cluster_;
   }
