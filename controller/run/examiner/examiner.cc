@@ -404,7 +404,8 @@ void Examiner::keep_for_cold_reads(const ExaminerClients::Reply& reply) {
 void Examiner::begin_cold_reads(MonotonicTime now) {
   enter(Stage::kColdReads);
   if (!thorough_ || !tally_.blames().empty() || health_.last_probe_failed() || share_.is_doubtful() ||
-      disk_restarts_.has_lost_old_writes() || faults_.count_crashed() > 0)
+      disk_restarts_.has_lost_old_writes() || nodes_.has_loss_apart_from_start(now) ||
+      faults_.count_crashed() > 0)
     return;
   for (const Op& open : clients_.open_requests()) warm_.doubt(open);
   std::vector<NodeId> nodes = cold_.suspects();

@@ -9,4 +9,5 @@ workload: {name: set}
 load: {concurrency: 3, rate: 60}
 client: {operation_timeout: 1s}
 expect: {operations: 5, recovery: 5s}
-faults: {random: {kinds: [disk], targets: [one], gap: [500ms, 1s], duration: [500ms, 1s]}}
+faults:
+  random: {kinds: [disk], shapes: {disk: [slow, full, sync-error]}, targets: [one], gap: [500ms, 1s], duration: [500ms, 1s]}
