@@ -60,6 +60,7 @@ void ColdReads::begin(ColdSample sample, std::vector<NodeId> restarts, Monotonic
   if (!plan_.may_play_control && !plan_.control)
     return give_up("only a run that may play a control restarts nodes for that");
   restarts_expected_ = faults_.counts().restarts;
+  answers_show_start_ = nodes_.entries_show_start(now);
   restart_began_ = now;
   rests_until_ = now + kLogsArriveWithin;
   budget_end_ = now + std::max(kColdBudgetMin, plan_.time_limit / 12);
@@ -109,8 +110,10 @@ void ColdReads::take(const ExaminerClients::Reply& reply, MonotonicTime now, Run
   if (!loss) return;
   if (!lacking_until_) {
     // A node may answer before it has loaded its files, or before its peers have refilled it.
-    lacking_until_ = now + plan_.expect_recovery +
-                     (plan_.system.declares_start_timeout ? plan_.system.start_timeout : Duration());
+    const bool has_started = answers_show_start_ && faults_.struck().contains(restarted_.back());
+    lacking_until_ =
+        now + plan_.expect_recovery +
+        (plan_.system.declares_start_timeout && !has_started ? plan_.system.start_timeout : Duration());
     deadline_ = std::max(deadline_, *lacking_until_ + examiner_timeout(plan_));
   }
   if (reply.request.sent < *lacking_until_) return;
@@ -162,6 +165,8 @@ bool ColdReads::run_due(Now now, RunOutput& output) {
     if (!restarts_.empty()) take(reply, now.monotonic, output);
   }
   if (faults_.is_restarting()) return false;
+  // After an interrupt, nobody waits for these reads.
+  if (!tally_.blames().empty()) restarts_.clear();
   if (restarts_.empty()) return true;
   if (faults_.counts().restarts != restarts_expected_) {
     give_up("it could not be restarted");
