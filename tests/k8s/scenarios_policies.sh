@@ -37,7 +37,7 @@ as_guest() {
 }
 # It may neither read Secrets, nor create pods, nor use pods/proxy.
 as_job_guest() {
-  as_guest 'statefulsets get' 'pods get,list,watch' 'pods/log get' 'events list' 'pods/ephemeralcontainers patch' \
+  as_guest 'statefulsets,namespaces get' 'pods get,list,watch' 'pods/log get' 'events list' 'pods/ephemeralcontainers patch' \
     'secrets,jobs create,delete' 'serviceaccounts,roles,rolebindings create' 'configmaps create,get'
 }
 
