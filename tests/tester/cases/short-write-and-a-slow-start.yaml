@@ -1,6 +1,6 @@
 # The examiner's own restart may take longer than expect.recovery.
 # expect: valid
-# says: may keep its data in memory
+# says: keeps its data in memory
 version: 1
 seed: 1
 system: {folder: ../toy, server: slow_in_memory, mode: 8}
