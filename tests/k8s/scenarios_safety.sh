@@ -202,3 +202,9 @@ started_events() {
   has_fault_events "$pod" FaultInjected FaultHealed
   has_fault_events "${pod%0}2" FaultInjected FaultHealed FaultInjected FaultHealed
 }
+
+twelve_secrets() {
+  ORDEAL=$ordeal UPLOAD_IMAGE=k8s-lab.local/python:1 \
+    UPLOAD_FLAGS="--env k8s --namespace $namespace --image $image --controller here" \
+    python3 -B "$tests/../controller/systems/upload_test.py" -k test_its_owner_repeats
+}

@@ -1,7 +1,7 @@
 """What the guides' CI jobs upload has no secret, and still shows what happened.
 
 The environment variable ORDEAL is the path of the program under test. Further flags for `ordeal run`, such as
-`--env docker`, may be given in UPLOAD_FLAGS.
+`--env docker`, may be given in UPLOAD_FLAGS, and an image for the nodes in UPLOAD_IMAGE.
 """
 import base64
 import json
@@ -83,12 +83,17 @@ class Upload(UploadTest):
         for name, text in FILES.items():
             self.write(name, text)
         options = NOTES["options"] if declares else {**NOTES["options"], "admin": "nobody"}
-        self.write("system.yaml", json.dumps({**NOTES, "options": options}))
+        image = {"image": os.environ["UPLOAD_IMAGE"]} if "UPLOAD_IMAGE" in os.environ else {}
+        self.write("system.yaml", json.dumps({**NOTES, "options": options, "node": NOTES["node"] | image}))
         self.environment |= {"ADMIN_PASSWORD": SECRET["declared"], "DEPLOY_TOKEN": SECRET["job"]}
         run = self.start("run", "--system", "toy", "--set", "api_key=" + SECRET["option"],
                          "--junit", "junit.xml", "--summary", "summary.md",
                          *os.environ.get("UPLOAD_FLAGS", "").split())
-        return self.finish(run, 1, "unclean start with *** *** *** *** *** ***")
+        masked = "unclean start with *** *** *** *** *** ***"
+        # The terminal does not quote the output of a pod.
+        output = self.finish(run, 1, *([] if image else [masked]))
+        self.assertIn(masked, "".join(map(text_of, (self.stored / "nodes").rglob("*.log"))))
+        return output
 
     def test_no_secret_is_uploaded_or_exported(self):
         output = self.run_notes()
