@@ -37,7 +37,7 @@ void World::take_data(const DiskFault& fault) {
     go_beyond(fmt::format("{} lost its data, and with it the updates that no other node had",
                           node_name(fault.nodes.front())));
   } else if (!has_intact_quorum(settings_.nodes(), {})) {
-    go_beyond("so many nodes lost their data that the others are no quorum");
+    go_beyond("so many nodes lost their data that the others do not form a quorum");
   }
 }
 

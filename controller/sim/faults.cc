@@ -65,7 +65,7 @@ void World::environment(EnvironmentRequest request) {
       [&](ApplyFault& apply) {
         if (!faults_.contains(apply.fault) && comes_too_soon(apply.spec)) {
           result.outcome = EnvironmentOutcome::kDeclined;
-          result.reason = "the voters that still have their data might be no quorum";
+          result.reason = "the voters that still have their data might not form a quorum";
           return;
         }
         if (!faults_.emplace(apply.fault, apply.spec).second) return;  // idempotent

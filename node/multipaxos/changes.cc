@@ -64,7 +64,7 @@ void Core::advance_change() {
   Proposing& lead = *proposing_;
   if (!lead.change) return repair_voters();
   if (members_change()) return;
-  // A voter that has lost its data learns like a new one, or the new voters might be no quorum.
+  // A voter that has lost its data learns like a new one, or the new voters might not form a quorum.
   Members& target = lead.change->target;
   if (std::ranges::all_of(target.voters,
                           [&](NodeId node) { return counts(members(), node) || has_learned(node); })) {

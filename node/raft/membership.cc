@@ -44,7 +44,7 @@ Result<Output> Core::change(Now now, Rng& rng, std::vector<NodeId> voters, std::
   Change change{target, {}};
   Configuration with_learners = members();
   for (const NodeId node : target.voters) {
-    // A voter that has lost its data catches up like a new one, or the new voters might be no quorum.
+    // A voter that has lost its data catches up like a new one, or the new voters might not form a quorum.
     if (members().is_voter(node) && !is_lost(node)) continue;
     change.joining.emplace(node, CatchUp{.goal = log_.last_index(), .started = clock()});
     if (!members().is_voter(node)) with_learners.learners.push_back(node);

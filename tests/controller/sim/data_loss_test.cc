@@ -51,7 +51,7 @@ TEST(DataLoss, OfAMajorityEndsTheServiceAndLosesNoWriteSilently) {
   const SimResult result =
       simulate(plan_of_losses("raft", {loss_at(seconds(4), "delete", "majority")}), 1, {}).value();
   EXPECT_EQ(result.outcome, Outcome::kLiveness) << result.why;
-  EXPECT_THAT(result.beyond_promise.value_or(""), ::testing::HasSubstr("no quorum"));
+  EXPECT_THAT(result.beyond_promise.value_or(""), ::testing::HasSubstr("do not form a quorum"));
 }
 
 TEST(DataLoss, IsPartOfRandomPlans) {
