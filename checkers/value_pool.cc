@@ -4,6 +4,7 @@
 #include "checkers/same_text.h"
 #include "common/check.h"
 
+#include <array>
 #include <bit>
 
 namespace ordeal {
@@ -18,10 +19,6 @@ inline std::uint64_t hash_text(std::string_view text) {
   for (; text.size() >= 8; text.remove_prefix(8)) hash = mix(hash ^ load_word<std::uint64_t>(text.data()));
   for (const char c : text) hash = std::rotl(hash, 8) ^ static_cast<unsigned char>(c);
   return mix(hash);
-}
-
-inline std::uint64_t hash_pair(const std::pair<Cell, Cell>& pair) {
-  return mix(mix(pair.first.bits) ^ pair.second.bits);
 }
 
 /// The next number of a table that may have UINT32_MAX - 1 of them.
@@ -59,13 +56,7 @@ Cell ValuePool::string(std::string_view text) {
 }
 
 Cell ValuePool::pair(Cell first, Cell second) {
-  const std::pair<Cell, Cell> wanted(first, second);
-  const std::uint32_t fresh = next_number(pairs_.size());
-  const std::uint32_t number = pair_index_.find_or_add(
-      hash_pair(wanted), fresh, [&](std::uint32_t other) { return pairs_[other] == wanted; },
-      [&](std::uint32_t other) { return hash_pair(other == fresh ? wanted : pairs_[other]); });
-  if (number == fresh) pairs_.push_back(wanted);
-  return make(kPair, number);
+  return list(std::array{first, second});
 }
 
 Cell ValuePool::other(const Value& value) {
@@ -79,9 +70,11 @@ Cell ValuePool::cell(const Value& value) {
   if (const bool* truth = value.as_bool()) return make(kConstant, *truth ? kTrue : kFalse);
   if (const std::int64_t* number = value.as_int()) return integer(*number);
   if (const std::string* text = value.as_string()) return string(*text);
-  if (const Value::List* list = value.as_list(); list != nullptr && list->size() == 2) {
-    const Cell first = cell(list->front());
-    return pair(first, cell(list->back()));
+  if (const Value::List* values = value.as_list()) {
+    std::vector<Cell> items;
+    items.reserve(values->size());
+    for (const Value& item : *values) items.push_back(cell(item));
+    return list(items);
   }
   return other(value);
 }
@@ -97,14 +90,15 @@ std::optional<Cell> ValuePool::find(const Value& value) const {
         string_index_.find(hash_text(*text), [&](std::uint32_t other) { return string_at(other) == *text; });
     return number == HashIndex::kNone ? std::nullopt : std::optional(make(kString, number));
   }
-  if (const Value::List* list = value.as_list(); list != nullptr && list->size() == 2) {
-    const std::optional<Cell> first = find(list->front());
-    const std::optional<Cell> second = find(list->back());
-    if (!first || !second) return std::nullopt;
-    const std::pair<Cell, Cell> wanted(*first, *second);
-    const std::uint32_t number =
-        pair_index_.find(hash_pair(wanted), [&](std::uint32_t other) { return pairs_[other] == wanted; });
-    return number == HashIndex::kNone ? std::nullopt : std::optional(make(kPair, number));
+  if (const Value::List* values = value.as_list()) {
+    std::vector<Cell> items;
+    for (const Value& item : *values) {
+      const std::optional<Cell> found = find(item);
+      if (!found) return std::nullopt;
+      items.push_back(*found);
+    }
+    const std::optional<std::uint32_t> number = lists_.find(items);
+    return number ? std::optional(make(kList, *number)) : std::nullopt;
   }
   const auto at = other_index_.find(value);
   return at == other_index_.end() ? std::nullopt : std::optional(make(kOther, at->second));
@@ -119,9 +113,12 @@ Value ValuePool::value(Cell cell) const {
       return static_cast<std::int64_t>(cell.bits) >> kKindBits;
     case kString:
       return string_at(rest_of(cell));
-    case kPair: {
-      const auto& [first, second] = pairs_[rest_of(cell)];
-      return Value::List{value(first), value(second)};
+    case kList: {
+      const std::span<const Cell> items = lists_.at(rest_of(cell));
+      Value::List values;
+      values.reserve(items.size());
+      for (const Cell item : items) values.push_back(value(item));
+      return values;
     }
     case kOther:
       return others_[rest_of(cell)];
@@ -140,13 +137,14 @@ std::optional<std::string_view> ValuePool::as_string(Cell cell) const {
 }
 
 std::optional<std::pair<Cell, Cell>> ValuePool::as_pair(Cell cell) const {
-  if (kind_of(cell) != kPair) return std::nullopt;
-  return pairs_[rest_of(cell)];
+  const std::optional<std::span<const Cell>> items = as_list(cell);
+  if (!items || items->size() != 2) return std::nullopt;
+  return std::pair(items->front(), items->back());
 }
 
 std::uint64_t ValuePool::bytes() const {
-  return text_.capacity() + string_end_.capacity() * sizeof(string_end_[0]) +
-         pairs_.capacity() * sizeof(pairs_[0]) + string_index_.bytes() + pair_index_.bytes();
+  return text_.capacity() + string_end_.capacity() * sizeof(string_end_[0]) + string_index_.bytes() +
+         lists_.bytes();
 }
 
 }  // namespace ordeal

@@ -1,15 +1,16 @@
 #pragma once
 // Values as words of 64 bits, for histories of millions of operations. Within one pool two cells are equal
-// exactly when their values are. Integers of up to 61 bits are in the cell itself; strings, pairs (the values
-// of compare-and-sets) and everything else are kept once.
+// exactly when their values are. Integers of up to 61 bits are in the cell itself; strings, lists and
+// everything else are kept once.
 
 #include "checkers/hash_index.h"
+#include "checkers/list_pool.h"
 #include "common/value.h"
 
-#include <compare>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,19 +18,13 @@
 
 namespace ordeal {
 
-/// A value of a ValuePool. The default is nil. The order means nothing but is always the same.
-struct Cell {
-  std::uint64_t bits = 0;
-
-  [[nodiscard]] bool is_nil() const { return bits == 0; }
-  friend auto operator<=>(const Cell&, const Cell&) = default;
-};
-
 class ValuePool {
  public:
   [[nodiscard]] Cell integer(std::int64_t number);
   [[nodiscard]] Cell string(std::string_view text);
   [[nodiscard]] Cell pair(Cell first, Cell second);
+  /// Requires: `items` is not a result of as_list.
+  [[nodiscard]] Cell list(std::span<const Cell> items) { return make(kList, lists_.add(items)); }
   [[nodiscard]] Cell cell(const Value& value);
 
   /// The cell that the value has already; nothing when it is not in the pool.
@@ -43,6 +38,10 @@ class ValuePool {
   [[nodiscard]] std::optional<std::string_view> as_string(Cell cell) const;
   /// Nothing when it is no list of two.
   [[nodiscard]] std::optional<std::pair<Cell, Cell>> as_pair(Cell cell) const;
+  /// Nothing when it is not a list. Valid until the next list is added.
+  [[nodiscard]] std::optional<std::span<const Cell>> as_list(Cell cell) const {
+    return kind_of(cell) == kList ? std::optional(lists_.at(rest_of(cell))) : std::nullopt;
+  }
 
   /// An integer from 0 on that is in the cell itself; UINT64_MAX for any other value.
   [[nodiscard]] static std::uint64_t small_integer(Cell cell) {
@@ -54,7 +53,7 @@ class ValuePool {
   [[nodiscard]] std::uint64_t bytes() const;
 
  private:
-  enum Kind : std::uint64_t { kConstant, kInteger, kString, kPair, kOther };
+  enum Kind : std::uint64_t { kConstant, kInteger, kString, kList, kOther };
 
   static constexpr int kKindBits = 3;
   static std::optional<Cell> inline_integer(std::int64_t number);
@@ -70,8 +69,7 @@ class ValuePool {
   std::string text_;                             ///< all strings, one after the other
   std::vector<std::uint64_t> string_end_ = {0};  ///< where each begins, and at last where the last one ends
   HashIndex string_index_;
-  std::vector<std::pair<Cell, Cell>> pairs_;
-  HashIndex pair_index_;
+  ListPool lists_;
   std::vector<Value> others_;
   std::map<Value, std::uint64_t> other_index_;
 };

@@ -3,6 +3,9 @@
 #include "checkers/formats/plain_cursor.h"
 #include "checkers/formats/plain_event.h"
 
+#include <algorithm>
+#include <array>
+
 namespace ordeal {
 namespace {
 
@@ -23,7 +26,7 @@ class JsonEventParser {
       if (!any_members() || event_.members == before) return false;
     }
     skip_blanks();
-    return event_.has(kRequired);
+    return event_.has(kRequired) && !may_have_short_reads();
   }
   bool take_newline() { return in_.take('\n'); }
   [[nodiscard]] std::size_t left() const { return in_.left(); }
@@ -32,6 +35,7 @@ class JsonEventParser {
   using enum PlainEvent::Member;
 
   static constexpr std::uint32_t kRequired = kIndex | kTime | kProcess | kType | kF;
+  static constexpr std::size_t kDepthMax = 8;
   static constexpr ByteSet kBlanks = bytes_of(" \t\r");
 
   /// The beginning of nearly every line, exactly as print_jsonl writes it.
@@ -44,7 +48,7 @@ class JsonEventParser {
            in_.take(R"(,"type":")") && in_.type(e.type) &&            //
            in_.take(R"(","f":)") && in_.text(e.f) && !e.f.empty() &&  //
            in_.take(R"(,"key":)") && value(e.key) &&                  //
-           in_.take(R"(,"value":)") && value(e.value);
+           in_.take(R"(,"value":)") && any_value();
   }
 
   /// Reads members for as long as they come in the order of print_jsonl. Another order takes several calls.
@@ -56,7 +60,7 @@ class JsonEventParser {
            member(R"("type")", kType, [&] { return in_.take('"') && in_.type(e.type) && in_.take('"'); }) &&
            member(R"("f")", kF, [&] { return in_.text(e.f) && !e.f.empty(); }) &&
            member(R"("key")", kKey, [&] { return value(e.key); }) &&
-           member(R"("value")", kValue, [&] { return value(e.value); }) &&
+           member(R"("value")", kValue, [&] { return any_value(); }) &&
            member(R"("error")", kError, [&] { return in_.text(e.error); }) &&
            member(R"("node")", kNode, [&] { return in_.node(e.node); }) &&
            member(R"("intended")", kIntended, [&] { return in_.integer(e.intended); }) &&
@@ -102,6 +106,47 @@ class JsonEventParser {
     out.size = in_.take('[') ? 2 : 1;
     if (out.size == 1) return scalar(out.scalars[0]);
     return item(out.scalars[0]) && take(',') && item(out.scalars[1]) && take(']');
+  }
+  /// Only the member `value` may be a list of any shape.
+  bool any_value() {
+    const PlainCursor start = in_;
+    if (value(event_.value)) return true;
+    // A parser of its own reads the list, so that this one's cursor can stay in registers.
+    JsonEventParser lists = *this;
+    lists.in_ = start;
+    event_.value.size = 0;
+    const bool is_plain = lists.nested();
+    in_ = lists.in_;
+    return is_plain;
+  }
+  [[gnu::noinline, gnu::flatten]] bool nested() {
+    std::array<std::int64_t, kDepthMax> counts{};  // items so far, of the open lists
+    std::size_t depth = 0;
+    event_.nested.clear();
+    do {
+      if (take('[')) {
+        if (depth == kDepthMax) return false;
+        counts[depth++] = 0;
+        skip_blanks();
+        if (in_.peek() != ']') continue;
+      } else {
+        if (depth == 0 || !item(event_.nested.emplace_back())) return false;
+        ++counts[depth - 1];
+      }
+      while (depth > 0 && !take(',')) {
+        if (!in_.take(']')) return false;
+        event_.nested.push_back({PlainScalar::Kind::kEndOfList, counts[--depth], {}});
+        if (depth > 0) ++counts[depth - 1];
+      }
+    } while (depth > 0);
+    return true;
+  }
+  /// The general reader completes a step such as ["r", KEY].
+  [[nodiscard]] bool may_have_short_reads() const {
+    if (event_.value.size != 0 || event_.type == OpType::kOk || event_.f != "txn") return false;
+    return std::any_of(event_.nested.begin(), event_.nested.end() - 1, [](const PlainScalar& each) {
+      return each.kind == PlainScalar::Kind::kEndOfList && each.number == 2;
+    });
   }
   bool item(PlainScalar& out) {
     skip_blanks();

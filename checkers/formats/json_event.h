@@ -1,5 +1,5 @@
 #pragma once
-// One line of the usual form, in one pass: plain ASCII strings without escapes, integers, scalars or pairs of
+// One line of the usual form, in one pass: plain ASCII strings without escapes, integers, scalars or lists of
 // them as values. Whatever else JSON allows is for the reader that knows all of it.
 
 #include "checkers/history_table.h"

@@ -32,13 +32,31 @@ std::optional<OpName> PlainEventWriter::name(std::string_view f) {
 }
 
 Cell PlainEventWriter::key(const PlainValue& value) {
-  const PlainScalar& scalar = value.scalars[0];
-  if (value.size > 1 || scalar.kind != PlainScalar::Kind::kString || scalar.text.empty())
-    return plain_cell(value, table_.pool());
+  return value.size > 1 ? plain_cell(value, table_.pool()) : key(value.scalars[0]);
+}
+
+inline Cell PlainEventWriter::key(const PlainScalar& scalar) {
+  if (scalar.kind != PlainScalar::Kind::kString || scalar.text.empty())
+    return plain_cell(scalar, table_.pool());
   auto& [text, cell] = keys_[static_cast<unsigned char>(scalar.text.back()) % kRecent];
   if (same_text(text, scalar.text)) return cell;
   text = scalar.text;
   return cell = table_.pool().string(text);
+}
+
+[[gnu::noinline]] Cell PlainEventWriter::nested_value(const PlainEvent& event) {
+  items_.clear();
+  for (const PlainScalar& scalar : event.nested) {
+    if (scalar.kind != PlainScalar::Kind::kEndOfList) {
+      items_.push_back(key(scalar));
+      continue;
+    }
+    const auto count = static_cast<std::size_t>(scalar.number);
+    const Cell list = table_.pool().list(std::span(items_).last(count));
+    items_.resize(items_.size() - count);
+    items_.push_back(list);
+  }
+  return items_.front();
 }
 
 [[gnu::flatten]] bool PlainEventWriter::add(const PlainEvent& event) {
@@ -46,14 +64,15 @@ Cell PlainEventWriter::key(const PlainValue& value) {
   const std::optional<OpName> f =
       table_.size() < HistoryTable::kEventsMax ? name({event.f.data(), event.f.size()}) : std::nullopt;
   if (!f) return false;
-  table_.add(
-      EventRow{.time = Duration(event.time),
-               .process = ProcessId(event.process),
-               .type = event.type,
-               .f = *f,
-               .key = event.has(PlainEvent::kKey) ? key(event.key) : Cell(),
-               .value = event.has(PlainEvent::kValue) ? plain_cell(event.value, table_.pool()) : Cell(),
-               .node = event.has(PlainEvent::kNode) ? event.node : kNoNode});
+  table_.add(EventRow{.time = Duration(event.time),
+                      .process = ProcessId(event.process),
+                      .type = event.type,
+                      .f = *f,
+                      .key = event.has(PlainEvent::kKey) ? key(event.key) : Cell(),
+                      .value = !event.has(PlainEvent::kValue) ? Cell()
+                               : event.value.size == 0        ? nested_value(event)
+                                                              : plain_cell(event.value, table_.pool()),
+                      .node = event.has(PlainEvent::kNode) ? event.node : kNoNode});
   if ((event.members & kRareMembers) != 0) add_rare_members(event);
   return true;
 }

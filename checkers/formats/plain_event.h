@@ -1,6 +1,6 @@
 #pragma once
 // An event of the usual form, which json_event.h and edn_event.h read in one pass without making an Op.
-// Its values are nil, integers, plain strings or pairs of them. Its texts point into the input, and nothing
+// Its values are nil, integers, plain strings or lists of them. Its texts point into the input, and nothing
 // reaches the table until the whole event has proved plain.
 
 #include "checkers/history_table.h"
@@ -10,18 +10,19 @@
 #include <optional>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace ordeal {
 
 struct PlainScalar {
-  enum class Kind : std::uint8_t { kNil, kInteger, kString };
+  enum class Kind : std::uint8_t { kNil, kInteger, kString, kEndOfList };
 
   Kind kind = Kind::kNil;
-  std::int64_t number = 0;
+  std::int64_t number = 0;  ///< of kEndOfList: how many items the list has
   std::string_view text;
 };
 
-/// One scalar is itself, two are [a b], and three are [a [b c]].
+/// One scalar is itself, two are [a b], and three are [a [b c]]. With none, see PlainEvent::nested.
 struct PlainValue {
   std::size_t size = 1;
   std::array<PlainScalar, 3> scalars;
@@ -64,6 +65,8 @@ struct PlainEvent {
   std::int64_t version = 0;
   std::int64_t attempt = 0;
   PlainValue seen;
+  /// A `value` that is any other list: its scalars and the ends of its lists, in the order of the text.
+  std::vector<PlainScalar> nested;
 };
 
 /// Adds plain events to a table. It remembers the names and keys of recent events, so their texts must
@@ -82,11 +85,14 @@ class PlainEventWriter {
 
   std::optional<OpName> name(std::string_view f);
   Cell key(const PlainValue& value);
+  Cell key(const PlainScalar& scalar);
+  Cell nested_value(const PlainEvent& event);
   void add_rare_members(const PlainEvent& event);
 
   HistoryTable& table_;
   std::array<std::pair<std::string_view, OpName>, kRecent> names_{};  ///< by their last byte
   std::array<std::pair<std::string_view, Cell>, kRecent> keys_{};     ///< by their last byte
+  std::vector<Cell> items_;  ///< of the lists that nested_value has not ended yet
 };
 
 }  // namespace ordeal
