@@ -68,6 +68,10 @@ class Workload {
   virtual void completed(const Op& invoke, const Op& completion) = 0;
   /// The next final read for this process, after the heal: read back what must still be there. None: no more.
   [[nodiscard]] virtual std::optional<Op> next_final(Rng& rng, ProcessId process) = 0;
+  /// The last operation of a client of the load, after the heal, as when it has a watch open. It names its
+  /// node, gets the time for a recovery, and `completed` is told of it. None: the process has nothing left to
+  /// do.
+  [[nodiscard]] virtual std::optional<Op> next_closing(ProcessId /*process*/) { return std::nullopt; }
   /// Makes `next_final` cover every key that was used, or `keys_max` of them, where it would cover only the
   /// latest. Returns how many keys it leaves out. Requires: `next_final` was not called yet.
   virtual std::uint64_t read_back_all(std::size_t /*keys_max*/) { return 0; }

@@ -357,6 +357,7 @@ bool RunLoop::State::run_final_reads() {
   if (hurried) return begin_done(), true;
   if (examiner.is_in_charge()) {
     faults.run_due(now.monotonic, cluster.view(), *output);
+    dispatch_closing();
     if (!examiner.run_final_reads(now, open_operations() > open_final_reads(), *output)) return false;
     name_stopped_nodes();
     return begin_done(), true;

@@ -108,6 +108,21 @@ bool RunLoop::State::dispatch_repeats() {
   return !answers.settled() && !resting.empty();
 }
 
+/// A node that has just come back may need its time to catch up, before it can tell a client all it owes.
+void RunLoop::State::dispatch_closing() {
+  if (!tally.recovered() || !tally.blames().empty()) return;
+  for (std::size_t left = idle.size(); left > 0; --left) {
+    const Slot slot = idle.front();
+    idle.pop_front();
+    if (std::optional<Op> op = workload->next_closing(clients.process(slot))) {
+      const Attempt attempt{op->node, plan.expect_recovery + examiner_timeout(plan)};
+      start(slot, *std::move(op), std::nullopt, attempt);
+    } else {
+      idle.push_back(slot);
+    }
+  }
+}
+
 void RunLoop::State::start_final(Slot slot, Op op, bool early) {
   final_ops.insert(slot);
   if (early) {
@@ -137,11 +152,12 @@ std::optional<MonotonicTime> RunLoop::State::next_growth() const {
   return std::max(arrivals.next(), last_growth) + kProgramGap;
 }
 
-void RunLoop::State::start(Slot slot, Op&& op, std::optional<MonotonicTime> planned) {
+void RunLoop::State::start(Slot slot, Op&& op, std::optional<MonotonicTime> planned,
+                           std::optional<Attempt> attempt) {
   op.type = OpType::kInvoke;
   op.process = clients.process(slot);
   if (planned) op.intended = recorder.since_start(*planned);
-  auto started = clients.invoke(slot, op, now, *output, final_ops.contains(slot));
+  auto started = clients.invoke(slot, op, now, *output, final_ops.contains(slot), attempt);
   op.node = started.node;
   tally.invoked(op, final_ops.contains(slot));
   examiner.load_invoked(op, now.monotonic);

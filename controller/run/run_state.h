@@ -102,11 +102,12 @@ struct RunLoop::State {
   void dispatch_schedule(const std::vector<ScheduledOp>& schedule);
   bool dispatch_final_reads();
   bool dispatch_repeats();
+  void dispatch_closing();
   void start_final(Slot slot, Op op, bool early);
   std::optional<Slot> free_slot();
   /// When an open loop may add a client, if nobody is free until then; none when there are enough.
   [[nodiscard]] std::optional<MonotonicTime> next_growth() const;
-  void start(Slot slot, Op&& op, std::optional<MonotonicTime> planned);
+  void start(Slot slot, Op&& op, std::optional<MonotonicTime> planned, std::optional<Attempt> attempt = {});
   void finish(std::optional<ClientPool::Ended>&& ended);
   void make_room_for_examiner(const ClientOutcome& outcome);
   void fire_due();
