@@ -11,8 +11,6 @@
 namespace ordeal {
 namespace {
 
-/// A run without a symptom may get longer by a tenth, or by 10 s. The last restart may outlast its budget.
-constexpr Duration kColdBudgetMin = seconds(7);
 constexpr Duration kColdRest = milliseconds(200);
 /// What the nodes have logged or asserted so far must arrive before the restarts, which excuse all that
 /// follows.
@@ -61,10 +59,8 @@ void ColdReads::begin(ColdSample sample, std::vector<NodeId> restarts, Monotonic
     return give_up("only a run that may play a control restarts nodes for that");
   restarts_expected_ = faults_.counts().restarts;
   answers_show_start_ = nodes_.entries_show_start(now);
-  restart_began_ = now;
   rests_until_ = now + kLogsArriveWithin;
-  budget_end_ = now + std::max(kColdBudgetMin, plan_.time_limit / 12);
-  deadline_ = plan_.control ? now + plan_.system.start_timeout + plan_.expect_recovery : budget_end_;
+  deadline_ = now + plan_.system.start_timeout + plan_.expect_recovery;
 }
 
 void ColdReads::give_up(std::string_view why) {
@@ -141,9 +137,6 @@ void ColdReads::restart_next(MonotonicTime now, RunOutput& output) {
     recorder_.append(make_op(kNemesisProcess, kColdRead, {}), now, output);
     return restarts_.clear();
   }
-  if (!plan_.control && !restarted_.empty() && now + (now - restart_began_) > budget_end_)
-    return give_up("further restarts would take too long");
-  restart_began_ = now;
   next_read_ = 0;
   is_set_up_ = !sample_.set_up;
   lacking_until_.reset();

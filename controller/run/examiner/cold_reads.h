@@ -67,12 +67,10 @@ class ColdReads : private ExaminerPart {
   std::vector<NodeId> restarts_;   ///< all that are planned. Empty: it is over
   std::vector<NodeId> restarted_;  ///< only grows
   std::uint64_t restarts_expected_ = 0;
-  MonotonicTime budget_end_;         ///< no restart begins that would end later
   MonotonicTime deadline_;           ///< for the present reads
   bool answers_show_start_ = false;  ///< requests were refused while the struck node was down
   bool has_waited_ = false;          ///< a control reads once more, some time after its last restart
   // Since the latest restart.
-  MonotonicTime restart_began_;
   std::size_t next_read_ = 0;
   std::size_t turn_ = 0;  ///< which of the sample's nodes is asked
   bool is_set_up_ = true;

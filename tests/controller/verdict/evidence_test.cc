@@ -61,6 +61,7 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kOneEntryMisses, "one entry misses writes", "invalid half-done"},
     ShopTruth{Trait::kCacheHidesLoss, "a cache hides the loss", "invalid lost"},
     ShopTruth{Trait::kSlowCacheHidesLoss, "a cache that starts slowly hides the loss", "invalid lost"},
+    ShopTruth{Trait::kLastCacheHidesLoss, "the second of two slow caches hides the loss", "invalid lost"},
     ShopTruth{Trait::kNeverRestarts, "never restarts", "valid"},
     ShopTruth{Trait::kCannotRestart, "cannot restart after the fault", "vacuous restart-failed"},
     ShopTruth{Trait::kBreaksPromise, "breaks its promise", "invalid lost"}};

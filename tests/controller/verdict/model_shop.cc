@@ -45,10 +45,11 @@ void draw_shop_faults(ShopScenario& scenario, Rng& rng) {
       trait == Trait::kBacksOff || trait == Trait::kGivesUp || trait == Trait::kHangsIfIdle;
   const bool needs_disk =
       trait == Trait::kInMemory || trait == Trait::kOnlyLogsFullDisk || trait == Trait::kFullDiskWipesAll;
-  const bool needs_schedule =
-      needs_disk || trait == Trait::kExpiringLogin || trait == Trait::kLosesBeforePage ||
-      trait == Trait::kOneEntryMisses || trait == Trait::kCacheHidesLoss || trait == Trait::kLeavesOrders ||
-      trait == Trait::kSlowCacheHidesLoss || trait == Trait::kCannotRestart || trait == Trait::kNeverRestarts;
+  const bool needs_schedule = needs_disk || trait == Trait::kExpiringLogin ||
+                              trait == Trait::kLosesBeforePage || trait == Trait::kOneEntryMisses ||
+                              trait == Trait::kCacheHidesLoss || trait == Trait::kLeavesOrders ||
+                              trait == Trait::kSlowCacheHidesLoss || trait == Trait::kLastCacheHidesLoss ||
+                              trait == Trait::kCannotRestart || trait == Trait::kNeverRestarts;
   if (needs_outage || scenario.is_busy || (!needs_schedule && rng.chance(1, 2))) {
     RandomFaults& random = plan.random_faults.emplace();
     random.kinds = {"kill"};
@@ -184,8 +185,10 @@ void ModelShop::stop_for_restart(const FaultSpec& spec) {
 
 void ModelShop::restart(const FaultSpec& spec, const std::string& /*why*/, Duration now) {
   const bool stays_away = has(Trait::kNeverRestarts) || suffers(Trait::kCannotRestart);
-  const Duration delay = has(Trait::kSlowCacheHidesLoss) ? seconds(20) : scenario_.restart_delay;
+  const bool is_slow = has(Trait::kSlowCacheHidesLoss) || has(Trait::kLastCacheHidesLoss);
+  const Duration delay = is_slow ? seconds(20) : scenario_.restart_delay;
   for (const NodeId node : nodes_concerned(spec)) down_until_[node] = stays_away ? kUntilHealed : now + delay;
+  if (has(Trait::kLastCacheHidesLoss) && nodes_concerned(spec).front() != NodeId(2)) return;
   if (has_cache() && is_shaken_) std::fill_n(invoices_.begin(), missed_from_, 0);
   is_shaken_ = has_stopped_ = false;
   connected_ = now;

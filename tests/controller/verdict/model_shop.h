@@ -54,6 +54,7 @@ enum class Trait : std::uint8_t {
   kOneEntryMisses,      ///< the second web server never shows five writes
   kCacheHidesLoss,      ///< `read` is the only place, and shows the lost invoices until a web server restarts
   kSlowCacheHidesLoss,  ///< the same, and a start takes 20 s
+  kLastCacheHidesLoss,  ///< the same, and only the second web server's restart shows the loss
   kCannotRestart,       ///< a web server, once the database was away
   kBreaksPromise,       ///< it loses the writes that get a reply which `acknowledged` lists
 };
@@ -91,7 +92,7 @@ class ModelShop final : public ModelSystem {
   [[nodiscard]] bool has(Trait trait) const { return scenario_.trait == trait; }
   [[nodiscard]] bool suffers(Trait trait) const { return has(trait) && is_shaken_; }
   [[nodiscard]] bool has_cache() const {
-    return has(Trait::kCacheHidesLoss) || has(Trait::kSlowCacheHidesLoss);
+    return has(Trait::kCacheHidesLoss) || has(Trait::kSlowCacheHidesLoss) || has(Trait::kLastCacheHidesLoss);
   }
   [[nodiscard]] bool reads_cold() const {
     return has_cache() || has(Trait::kNeverRestarts) || has(Trait::kCannotRestart);
