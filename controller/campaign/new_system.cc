@@ -5,6 +5,7 @@
 #include "controller/campaign/shipped_files.h"
 #include "controller/store/store.h"
 #include "controller/systems/application/read_application.h"
+#include "controller/systems/external/included_clients.h"
 #include "os/files.h"
 #include "workloads/options.h"
 
@@ -22,6 +23,28 @@ namespace fs = std::filesystem;
 using SourceKind = ApplicationSource::Kind;
 using FileTexts = std::map<std::string, std::string>;
 
+/// `origin` is where the template's files come from.
+Result<FileTexts> with_name(FileTexts files, const std::string& name, const fs::path& origin) {
+  constexpr std::string_view kNameLine = "\nname: starter\n";
+  std::string& description = files["system.yaml"];
+  const std::size_t line = description.find(kNameLine);
+  if (line == std::string::npos)
+    return Error{ErrorCode::kInternal,
+                 fmt::format("the template in {} is missing. Install Ordeal again", origin.string())};
+  description.replace(line, kNameLine.size(), fmt::format("\nname: {}\n", quoted_yaml(name)));
+  return files;
+}
+
+Result<FileTexts> read_client_template(const std::string& like, const std::string& name) {
+  const std::vector<std::string_view>& names = env::included_client_names();
+  if (std::ranges::count(names, like) == 0)
+    return invalid_argument(fmt::format("--like is '{}'; allowed: {}{}", terminal_text(like),
+                                        fmt::join(names, ", "), did_you_mean(like, names)));
+  const fs::path file = fs::path(shipped_systems_folder()) / "clients/templates" / (like + ".yaml");
+  const Result<std::string> text = os::read_file(file);
+  return with_name({{"system.yaml", text.ok() ? *text : ""}}, name, file);
+}
+
 /// By their names. All are read first, so that a broken installation leaves no half of a folder.
 Result<std::map<std::string, std::string>> read_starter(const std::string& name) {
   const fs::path starter = fs::path(shipped_systems_folder()) / "starter";
@@ -33,14 +56,7 @@ Result<std::map<std::string, std::string>> read_starter(const std::string& name)
     if (!text.ok()) return text.error();
     files[at->path().filename().string()] = *std::move(text);
   }
-  constexpr std::string_view kNameLine = "\nname: starter\n";
-  std::string& description = files["system.yaml"];
-  const std::size_t line = description.find(kNameLine);
-  if (line == std::string::npos)
-    return Error{ErrorCode::kInternal,
-                 fmt::format("the template in {} is missing. Install Ordeal again", starter.string())};
-  description.replace(line, kNameLine.size(), fmt::format("\nname: {}\n", quoted_yaml(name)));
-  return files;
+  return with_name(std::move(files), name, starter);
 }
 
 fs::path whole_path(const fs::path& path) {
@@ -149,9 +165,10 @@ std::string application_text(const std::string& name, const std::string& source,
 
 }  // namespace
 
-Status write_starter(const fs::path& folder) {
+Status write_starter(const fs::path& folder, const std::string& like) {
   if (Status vacant = check_vacant(folder); !vacant.ok()) return vacant;
-  const auto files = read_starter(report::directory_name(whole_path(folder).filename().string()));
+  const std::string name = report::directory_name(whole_path(folder).filename().string());
+  const auto files = like.empty() ? read_starter(name) : read_client_template(like, name);
   return files.ok() ? write_files(folder, *files) : Status(files.error());
 }
 

@@ -9,8 +9,9 @@
 
 namespace ordeal::campaign {
 
-/// A copy of the template. kInvalidArgument: the folder exists and is not empty.
-[[nodiscard]] Status write_starter(const std::filesystem::path& folder);
+/// A copy of the template, or of the one for the included client `like`. kInvalidArgument: the folder exists
+/// and is not empty, or there is no such client.
+[[nodiscard]] Status write_starter(const std::filesystem::path& folder, const std::string& like = {});
 
 struct NewApplication {
   std::string environment;

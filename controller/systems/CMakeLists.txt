@@ -1,11 +1,23 @@
 add_subdirectory(http)
 
+file(GLOB client_paths CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/systems/clients/*.py)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${client_paths})
+set(client_files "")
+foreach(path ${client_paths})
+  file(READ ${path} text)
+  cmake_path(GET path FILENAME name)
+  string(APPEND client_files "{\"${name}\", R\"client(${text})client\"},\n")
+endforeach()
+configure_file(external/included_client_files.cc.in included_client_files.cc @ONLY)
+# By itself, so that a change to a client does not compile the library again.
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/included_client_files.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 ordeal_library(systems
   HEADERS catalog.h holder_process.h holders.h secrets.h system_under_test.h
           application/compose_file.h application/compose_keys.h application/kubernetes_objects.h application/read_application.h
           application/entries.h application/json_changes.h application/kubernetes_changes.h application/outlines.h
           builtin/builtin_system.h builtin/ordeal_system.h
-          external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/prepare.h
+          external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/included_clients.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/shell_variables.h external/system_folder.h external/system_plan.h external/system_secrets.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/node_stops.h external/node_task.h external/system_programs.h
@@ -23,6 +35,7 @@ ordeal_library(systems
           application/compose_file.cc application/kubernetes_objects.cc application/kubernetes_rules.cc
           application/compose_keys.cc application/read_application.cc
           application/compose_outline.cc application/entries.cc application/kubernetes_changes.cc application/kubernetes_outline.cc
+          external/client_keys.cc external/included_clients.cc ${CMAKE_CURRENT_BINARY_DIR}/included_client_files.cc
   DEPS ordeal::common ordeal::env_pipes ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::checker_driver ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::os_ed25519 ordeal::os_sha256
                ordeal::os_json ordeal::workloads ordeal::yaml Boost::json)

@@ -19,7 +19,7 @@ node:
            --listen-client-urls, "http://{{ip}}:2379", --advertise-client-urls, "http://{{host}}:2379",
            --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
   version: ["{{server}}", --version]
-client: [python3, client.py, "{{reads}}"]
+client: {like: etcd, settings: {reads: "{{reads}}"}}
 ready_check: true
 workloads: {register: linearizable, list-append: strict-serializable}
 search: {options: {snapshot_count: [300]}}

@@ -45,7 +45,11 @@ node:
     mariadb: [sh, "{{folder}}/start.sh", "{{data}}", "{{name}}"]
   logs: ["{{data}}/recovery.log"]
   version: [mariadbd, --no-defaults, --version]
-client: [/usr/bin/python3, client.py, --galera, --isolation, "{{isolation}}", --think-ms, "{{think_ms}}", --for-update, "{{for_update}}"]
+client:
+  like: mysql
+  python: /usr/bin/python3
+  module: wsrep.py
+  settings: {isolation: "{{isolation}}", think_ms: "{{think_ms}}", for_update: "{{for_update}}"}
 ready_check: true
 workloads: {list-append: strong-snapshot-isolation, bank: bank, set: set-full}
 plan:

@@ -25,7 +25,13 @@ node:
   after_first_start:
     - {run: [python3, "{{folder}}/admin.py", "{{host}}", "{{hosts}}", "{{data}}/garage.toml"]}
   version: [garage, --version]
-client: [python3, client.py]
+client:
+  like: s3
+  port: 3900
+  database: test
+  module: layout.py
+  # Garage keeps an object of up to 3,072 bytes in its metadata, and a larger one in a block.
+  settings: {region: test, object_bytes: 4000}
 ready_check: true
 workloads:
   set: {model: set-full, check: [python3, read_after_write.py]}

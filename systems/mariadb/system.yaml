@@ -30,7 +30,11 @@ node:
   processes:
     mariadb: [mariadbd, "--defaults-file={{data}}/my.cnf"]
   version: [mariadbd, --no-defaults, --version]
-client: [/usr/bin/python3, client.py, --isolation, "{{isolation}}", --think-ms, "{{think_ms}}"]
+client:
+  like: mysql
+  python: /usr/bin/python3
+  module: one_server.py
+  settings: {isolation: "{{isolation}}", think_ms: "{{think_ms}}"}
 workloads: {list-append: serializable, bank: bank, set: set-full-linearizable}
 plan:
   workload: {name: list-append}

@@ -11,7 +11,7 @@ node:
   processes:
     minio: [minio, server, --address, "{{ip}}:9000"]
   version: [minio, --version]
-client: [python3, client.py]
+client: {like: s3, user: ordeal, password: only-for-tests, module: drives.py}
 ready_check: true
 workloads: {register: linearizable}
 plan:

@@ -18,7 +18,7 @@ node:
   after_first_start:
     - {run: [python3, "{{folder}}/admin.py", initiate, "{{ip}}", "{{hosts}}", "{{election_ms}}"], nodes: first}
   version: [mongod, --version]
-client: [python3, client.py, "{{w}}", "{{reads}}", "{{journal}}"]
+client: {like: mongodb, settings: {w: "{{w}}", reads: "{{reads}}", journal: "{{journal}}"}}
 ready_check: true
 workloads: {register: linearizable, set: linearizable, list-append: snapshot-isolation}
 faults:

@@ -26,7 +26,11 @@ node:
                -c, "synchronous_standby_names={{synchronous_standbys}}"]
   version: [sh, -c, '"$(ls -v {{bin}}/postgres | tail -n 1)" --version']
   stop: INT
-client: [/usr/bin/python3, client.py, "{{isolation}}", "false", "{{reads}}", "{{think_ms}}"]
+client:
+  like: postgresql
+  python: /usr/bin/python3
+  module: nearest_reads.py
+  settings: {replication: streaming, isolation: "{{isolation}}", reads: "{{reads}}", think_ms: "{{think_ms}}"}
 ready_check: true
 workloads: {list-append: serializable, long-fork: snapshot-isolation}
 plan:

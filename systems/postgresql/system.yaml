@@ -66,7 +66,11 @@ node:
     patroni: [/usr/bin/python3, "{{data}}/start_patroni.py", "{{data}}/patroni.yaml"]
   version: [sh, -c, '"$(ls -v {{bin}}/postgres | tail -n 1)" --version']
   stop: INT
-client: [/usr/bin/python3, client.py, "{{isolation}}", "{{synchronous}}"]
+client:
+  like: postgresql
+  python: /usr/bin/python3
+  module: patroni_client.py
+  settings: {replication: streaming, isolation: "{{isolation}}", synchronous: "{{synchronous}}"}
 ready_check: true
 workloads: {register: linearizable, list-append: serializable}
 search: {options: {wal_segment: [1], checkpoint_timeout: [30s]}}

@@ -38,7 +38,7 @@ node:
   after_first_start:
     - {nodes: others, run: [redis-cli, -h, "{{ip}}", -e, replicaof, "{{first}}", 6379]}
   version: [redis-server, --version]
-client: [python3, client.py, "{{wait}}"]
+client: {like: redis, module: sentinel.py, settings: {wait: "{{wait}}"}}
 ready_check: true
 workloads: [register, set]
 search: {options: {rewrite_at: [16kb]}}

@@ -3,7 +3,8 @@ import pathlib
 import random
 import sys
 
-from resp import Connection, ServerError
+from ordeal_clients.base import ServerError
+from ordeal_clients.redis import Connection
 
 DECLINED = 75
 
@@ -11,7 +12,7 @@ action, ip, data = sys.argv[1:]
 marker = pathlib.Path(data, "moving")
 if action == "moved" and not marker.exists():
     sys.exit(1)
-server = Connection(ip, 2)
+server = Connection(ip, 6379, 2)
 ranges = server.ask("CLUSTER", "SLOTS")
 own = [(first, last) for first, last, owner in ranges if owner[0] == ip]
 if action == "moved":

@@ -23,7 +23,7 @@ node:
   after_first_start:
     - {run: "valkey-cli -h {{ip}} cluster info | grep -q assigned:16384 || valkey-cli --cluster create {{members}} --cluster-yes", nodes: first}
   version: [valkey-server, --version]
-client: [python3, client.py]
+client: {like: redis, module: cluster.py}
 ready_check: true
 workloads: {register: linearizable, set: set-full-linearizable, counter: counter}
 faults:

@@ -253,11 +253,10 @@ private_files() {
   start_etcd
   cp -r "$tests/../../systems/etcd" .
   mkdir etcd/src
-  mv etcd/client.py etcd/src
+  printf '%s\n' 'from ordeal_clients.etcd import Client' 'import sys' 'assert open(".env").read()' > etcd/src/client.py
   ln -s src etcd/lib
   echo tangerine-4711 > etcd/.env
-  sed -i 's|client.py|lib/client.py|' etcd/system.yaml
-  sed -i 's|^connections = {}|&\nassert open(".env").read()|' etcd/src/client.py
+  sed -i 's|like: etcd|&, module: lib/client.py|' etcd/system.yaml
   plan 3s 'at: 1s, for: 1s, fault: pause, target: n2'
   run 0 "${attached[@]}" "${job[@]}"
   sed -i 's|^options:$|&\n  password: {secret: true, file: .env}|' etcd/system.yaml

@@ -115,10 +115,18 @@ int clean_command() {
   return code;
 }
 
-int init_command(const std::string& folder, const std::string& from) {
+int init_command(const std::string& folder, const std::string& from, const std::string& like) {
   if (!from.empty()) return init_application(folder, from);
-  if (const Status written = campaign::write_starter(folder); !written.ok())
+  if (const Status written = campaign::write_starter(folder, like); !written.ok())
     return exit_with("init", written, Stage::kNoRun);
+  if (!like.empty()) {
+    fmt::print(
+        "Wrote {0}/system.yaml, which tests one server with the included client {1}.\n"
+        "Run it as it is. Then change `node` to start your own servers.\n\n"
+        "    ordeal run --system {0}\n",
+        shell_word(terminal_text(folder, PATH_MAX)), like);
+    return kExitValid;
+  }
   fmt::print(
       "Wrote a small system to {0}. Its system.yaml says what to change.\n"
       "Test it with a built-in workload, and then with its own workload, checker and fault:\n\n"
@@ -167,18 +175,21 @@ void add_doctor_command(CLI::App& app, std::function<int()>& chosen) {
 }
 
 void add_init_command(CLI::App& app, std::function<int()>& chosen) {
-  CLI::App& command =
-      *app.add_subcommand("init", "Create a system: one for your application, or a small working template.");
+  CLI::App& command = *app.add_subcommand(
+      "init", "Create a system: one for your application or database, or a small working template.");
   const auto folder = std::make_shared<std::string>();
   const auto from = std::make_shared<std::string>();
+  const auto like = std::make_shared<std::string>();
   command.add_option("FOLDER", *folder, "Create the system in this folder, which must be new or empty.")
       ->required()
       ->check(not_empty());
   add_text(command, "--from", "PATH", *from,
            "Test the application that this compose file, Helm chart or folder of manifests describes.");
+  add_text(command, "--like", "CLIENT", *like,
+           "Test a database with an included client: etcd, mongodb, mysql, postgresql, redis or s3.");
+  command.get_option("--like")->excludes("--from");
   command.footer("Exit codes: 0 created, 254 bad arguments or an unusable folder, 255 internal error.");
-  command.callback(
-      [folder, from, &chosen] { chosen = [folder, from] { return init_command(*folder, *from); }; });
+  command.callback([=, &chosen] { chosen = [=] { return init_command(*folder, *from, *like); }; });
 }
 
 void add_player_command(CLI::App& app, std::function<int()>& chosen) {

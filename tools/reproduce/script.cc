@@ -8,6 +8,7 @@
 #include "controller/report/encode.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/systems/external/commands.h"
+#include "controller/systems/external/included_clients.h"
 #include "controller/systems/external/node_task.h"
 #include "os/process.h"
 #include "tools/reproduce/fault_commands.h"
@@ -108,6 +109,8 @@ class ScriptWriter {
 
   Script write() && {
     script_.files = fixed_script_files();
+    for (const auto& [path, text] : env::included_client_files(system_.included_client))
+      script_.files["system/" + path] = text;
     script_.files["script/operations.jsonl"] = operations();
     script_.files["script/load.json"] = print_json(load_settings()) + "\n";
     const std::string steps = fault_steps();
@@ -173,6 +176,8 @@ class ScriptWriter {
     for (const SystemOption& option : system_.options) {
       if (!option.variable.empty()) environment[option.variable] = words[option.name];
     }
+    if (!system_.client_password.empty())
+      environment[env::kClientPasswordVariable] = fill_in(system_.client_password, words);
     const Result<bool> https = parse_boolean(words["https"]);
     return {{"client", system_.commands ? Value() : filled(system_.client)},
             {"commands", commands},

@@ -192,6 +192,22 @@ TEST(SystemDescription, AModelThatDoesNotFitIsRefusedBeforeItsWorkloadRuns) {
   }
 }
 
+TEST(SystemDescription, AnIncludedClientGetsAllButItsPasswordAsArguments) {
+  const auto with_client = [](const std::string& client) {
+    return "version: 1\nname: db\nworkloads: [register]\nclient: " + client + "\n";
+  };
+  const SystemDescription system =
+      read(with_client("{like: mysql, port: 4000, password: quince, failures: [9007], settings: {a: b}}"));
+  EXPECT_THAT(system.client, ElementsAre("python3", "-B", "-m", "ordeal_clients", "like=mysql", "port=4000",
+                                         "failure=9007", "settings.a=b"));
+  EXPECT_EQ(system.client_password, "quince");
+  EXPECT_THAT(error_of(with_client("{port: 1}")), HasSubstr("client lacks 'like'"));
+  EXPECT_THAT(error_of(with_client("{like: oracle}")), HasSubstr("postgresql"));
+  EXPECT_THAT(error_of(with_client("{like: s3, port: 65536}")), HasSubstr("allowed: 1 to 65535"));
+  EXPECT_THAT(error_of(with_client("{like: s3, module: ../a.py}")), HasSubstr("within the system's folder"));
+  EXPECT_THAT(error_of(with_client("{like: s3, password: '{{pw}}'}")), HasSubstr("unknown placeholder"));
+}
+
 TEST(SystemDescription, OnlyTheFirstWorkloadDependsOnTheOrderOfKeys) {
   const SystemDescription system = read(
       "workloads: {set: , counter: }\nsearch: {options: {b: [1]}}\noptions: {b: 1, a: 2}\nclient: [c]\n"

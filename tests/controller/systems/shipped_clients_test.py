@@ -1,12 +1,13 @@
 """The clients in systems/ report `fail` only for what certainly did not happen. The databases are mocks."""
 import contextlib
+import importlib.util
 import io
 import json
+import os
 import pathlib
 import runpy
 import sys
 import tempfile
-import types
 import unittest
 from unittest import mock
 
@@ -15,15 +16,74 @@ import test_main
 SYSTEMS = pathlib.Path(__file__).resolve().parents[3] / "systems"
 
 
-def outcome(system, arguments, f, value, **members):
+def run_included(module):
+    """As in a run, where the package has another name."""
+    spec = importlib.util.spec_from_file_location("ordeal_clients", SYSTEMS / "clients/__init__.py")
+    folder = (SYSTEMS / module).parent
+    with mock.patch.dict(sys.modules, ordeal_clients=importlib.util.module_from_spec(spec)), \
+            mock.patch.object(sys, "path", [str(folder), *sys.path]), \
+            mock.patch.object(sys, "argv", [*sys.argv, f"module={module and SYSTEMS / module}"]):
+        runpy.run_module("ordeal_clients", run_name="__main__")
+
+
+def answer_of(system, arguments, f, value, **members):
+    """`system` is a folder with a client.py. For an included client it is the system's module, or empty."""
     request = {"id": 1, "f": f, "key": "r1", "value": value, "node": "n1", "nodes": {"n1": "db"},
                "workload": "register", "timeout_ms": 60000, **members}
     printed = io.StringIO()
     with mock.patch.object(sys, "stdin", io.StringIO(json.dumps(request))), \
             mock.patch.object(sys, "argv", ["client.py", *arguments]), contextlib.redirect_stdout(printed):
-        runpy.run_path(str(SYSTEMS / system / "client.py"))
-    answer = json.loads(printed.getvalue())
+        if arguments and arguments[0].startswith("like="):
+            run_included(system)
+        else:
+            runpy.run_path(str(SYSTEMS / system / "client.py"))
+    return json.loads(printed.getvalue())
+
+
+def outcome(*arguments, **members):
+    answer = answer_of(*arguments, **members)
     return "mismatch" if (answer["type"], answer.get("error")) == ("fail", "mismatch") else answer["type"]
+
+
+class IncludedClients(unittest.TestCase):
+    def ask(self, arguments, reply=b"", f="write", value=5, module=""):
+        self.server = mock.Mock(makefile=lambda _: io.BytesIO(reply))
+        with mock.patch("socket.create_connection", return_value=self.server):
+            return answer_of(module, ["like=redis", *arguments], f, value)
+
+    def test_only_a_listed_error_is_a_failure(self):
+        for failure, expected in (("", "info"), ("FENCED", "fail"), ("FENCE", "info"), ("epoch", "info"),
+                                  ("old epoch", "fail")):
+            answer = self.ask(["failure=" + failure], b"-FENCED an old epoch\r\n")
+            self.assertEqual(answer["type"], expected, failure)
+
+    def test_a_broken_connection_is_never_a_listed_error(self):
+        self.assertEqual(self.ask(["failure=was closed"])["type"], "info")
+
+    def test_a_wrong_configuration_ends_the_run(self):
+        for argument, advice in (("settings.wiat=1", "unknown key 'wiat'; allowed: wait"),
+                                 ("settings.wait=1.5", "must be a number"), ("port=70000", "1 to 65535")):
+            answer = self.ask([argument], f="setup")
+            self.assertTrue(answer["fatal"], argument)
+            self.assertIn(advice, answer["error"])
+        self.assertIn("does not exist", self.ask([], module="absent.py")["error"])
+        self.assertIn("needs a class Client", self.ask([], module="garage/read_after_write.py")["error"])
+
+    def test_a_missing_driver_ends_the_run(self):
+        with mock.patch.dict(sys.modules, pymysql=None):
+            answer = answer_of("", ["like=mysql"], "setup", None)
+        self.assertTrue(answer["fatal"])
+        self.assertIn("client.python", answer["error"])
+
+    def test_the_password_is_in_no_answer(self):
+        self.enterContext(mock.patch.dict(os.environ, ORDEAL_CLIENT_PASSWORD="abc"))
+        for reply in b"+OK\r\n+PONG\r\n", b"-ERR unknown command 'AUTH', with args beginning with: 'abc'\r\n":
+            self.assertNotIn("abc", json.dumps(self.ask([], reply, "setup")))
+            self.assertIn(b"abc", self.server.sendall.call_args_list[0].args[0])
+
+    def test_a_write_of_null_deletes_a_key_of_its_own(self):
+        answer = self.ask([], b":1\r\n", value=None)
+        self.assertEqual(answer["calls"][0]["command"], "redis-cli -h db -p 6379 DEL ordeal:r1")
 
 
 class Etcd(unittest.TestCase):
@@ -32,7 +92,7 @@ class Etcd(unittest.TestCase):
             response = connection.return_value.getresponse.return_value
             response.status = status
             response.read.return_value = json.dumps(body).encode()
-            return outcome("etcd", ["linearizable"], f, value)
+            return outcome("", ["like=etcd"], f, value)
 
     def test_an_error_without_the_member_error_is_no_success(self):
         body = {"code": 14, "message": "etcdserver: request timed out"}
@@ -59,17 +119,15 @@ class TransactionRollbackError(Exception):
 class Postgresql(unittest.TestCase):
     def ask(self, f, value, commit_error=None):
         """The key holds 7."""
-        driver = mock.MagicMock()
-        driver.extensions = types.SimpleNamespace(
-            cursor=object, set_wait_callback=mock.Mock(), TransactionRollbackError=TransactionRollbackError)
+        driver = mock.MagicMock(Error=TransactionRollbackError)
         connection = driver.connect.return_value
         connection.info.host = "db"
         connection.notices = []
         connection.commit.side_effect = commit_error
-        connection.cursor.return_value.fetchone.return_value = [7]
-        connection.cursor.return_value.rowcount = int(f != "cas" or value[0] == 7)
+        connection.cursor.return_value.fetchall.return_value = [(7,)]
+        connection.cursor.return_value.mogrify.return_value = b"a statement"
         with mock.patch.dict(sys.modules, {"psycopg2": driver, "psycopg2.extensions": driver.extensions}):
-            return outcome("postgresql", ["serializable", "true"], f, value)
+            return outcome("", ["like=postgresql", "settings.replication=streaming"], f, value)
 
     def test_a_primary_that_cannot_commit_reports_no_mismatch(self):
         self.assertEqual(self.ask("cas", [5, 6], TimeoutError("no answer in time")), "info")
@@ -90,9 +148,10 @@ class Mariadb(unittest.TestCase):
         driver = mock.MagicMock(Error=DriverError)
         self.connection = driver.connect.return_value
         self.connection.cursor.return_value.execute.side_effect = statement_error
+        self.connection.cursor.return_value.mogrify.return_value = "a statement"
         self.connection.commit.side_effect = commit_error
         with mock.patch.dict(sys.modules, {"pymysql": driver}):
-            return outcome("mariadb", ["--isolation", "serializable"], "add", 5)
+            return outcome("", ["like=mysql"], "add", 5, workload="set")
 
     def test_only_a_deadlock_makes_a_commit_a_failure(self):
         for code, expected in (1213, "fail"), (1180, "info"), (2013, "info"):
@@ -100,10 +159,11 @@ class Mariadb(unittest.TestCase):
 
     def test_several_servers_need_galera(self):
         two = {"n1": "a", "n2": "b"}
-        with mock.patch.dict(sys.modules, {"pymysql": mock.MagicMock(Error=DriverError)}):
-            for more, expected in ([], "fail"), (["--galera"], "ok"):
-                flags = ["--isolation", "serializable", *more]
-                self.assertEqual(outcome("mariadb", flags, "setup", None, nodes=two), expected)
+        driver = mock.MagicMock(Error=DriverError)
+        driver.connect.return_value.cursor.return_value.mogrify.return_value = "a statement"
+        with mock.patch.dict(sys.modules, {"pymysql": driver}):
+            for module, expected in ("mariadb/one_server.py", "fail"), ("galera/wsrep.py", "ok"):
+                self.assertEqual(outcome(module, ["like=mysql"], "setup", None, nodes=two), expected)
 
     def test_a_lock_wait_timeout_rolls_back_the_whole_transaction(self):
         self.assertEqual(self.ask(statement_error=DriverError(1205, "")), "fail")
@@ -136,7 +196,8 @@ class Redis(unittest.TestCase):
             replies = {26379: b"*2\r\n+db\r\n+6379\r\n", 6379: b"+OK\r\n%s\r\n" % waited}
             with mock.patch("socket.create_connection",
                             lambda address, _: mock.Mock(makefile=lambda _: io.BytesIO(replies[address[1]]))):
-                self.assertEqual(outcome("redis", ["1"], "write", 5), expected)
+                arguments = ["like=redis", "settings.wait=1"]
+                self.assertEqual(outcome("redis/sentinel.py", arguments, "write", 5), expected)
 
 
 class Siblings(unittest.TestCase):
@@ -179,10 +240,10 @@ class Vault(Siblings):
 
 class ObjectStores(Siblings):
     def test_an_upload_without_a_quorum_may_be_stored(self):
-        for system in "garage", "seaweedfs":
+        for system, arguments in ("garage/layout.py", ["like=s3"]), ("seaweedfs", []):
             for status, expected in (503, "info"), (200, "ok"):
                 self.serve_http((status, {}))
-                self.assertEqual(self.outcome(system, [], "add", 5, workload="set"), expected, system)
+                self.assertEqual(self.outcome(system, arguments, "add", 5, workload="set"), expected, system)
 
     def test_seaweedfs_takes_only_a_missing_folder_for_an_empty_set(self):
         for status, path, expected in (200, "/r2", "ok"), (200, "/r1", "info"), (404, "", "info"):
@@ -203,13 +264,14 @@ class ObjectStores(Siblings):
         self.assertEqual(check([begun, added, listed])["verdict"], "valid")
 
 
-class ValkeyCluster(Siblings):
+class ValkeyCluster(unittest.TestCase):
     def test_only_a_refusal_is_a_failure(self):
         for reply, expected in ((b"-CLUSTERDOWN not served\r\n", "fail"), (b"-ERR other\r\n", "info"),
                                 (b"", "info"), (b"-MOVED 1 db:6379\r\n+OK\r\n", "ok")):
             server = mock.Mock(makefile=lambda _: io.BytesIO(reply))
             with mock.patch("socket.create_connection", return_value=server):
-                self.assertEqual(self.outcome("valkey-cluster", [], "write", 5), expected, reply)
+                answer = outcome("valkey-cluster/cluster.py", ["like=redis"], "write", 5)
+                self.assertEqual(answer, expected, reply)
 
 
 class MembersWithDnsNames(unittest.TestCase):
@@ -217,14 +279,7 @@ class MembersWithDnsNames(unittest.TestCase):
     NAMES = {"10.0.0.1": "db-0.db", "10.0.0.2": "db-1.db"}
 
     def asked(self, system: str, *arguments: str) -> tuple[str, str]:
-        request = {"id": 1, "f": "write", "key": "r1", "value": 5, "node": "n1", "workload": "register",
-                   "nodes": {"n1": "10.0.0.1", "n2": "10.0.0.2"}, "timeout_ms": 1000}
-        printed = io.StringIO()
-        with mock.patch.object(sys, "stdin", io.StringIO(json.dumps(request))), \
-                mock.patch.object(sys, "argv", ["client.py", *arguments]), \
-                contextlib.redirect_stdout(printed):
-            runpy.run_path(str(SYSTEMS / system / "client.py"))
-        answer = json.loads(printed.getvalue())
+        answer = answer_of(system, arguments, "write", 5, nodes={"n1": "10.0.0.1", "n2": "10.0.0.2"})
         return answer["type"], answer.get("node")
 
     def test_redis_reaches_the_master_by_its_address(self) -> None:
@@ -236,7 +291,7 @@ class MembersWithDnsNames(unittest.TestCase):
             return mock.Mock(makefile=lambda _mode: io.BytesIO(replies))
 
         with mock.patch("socket.create_connection", connect):
-            self.assertEqual(self.asked("redis"), ("ok", "n2"))
+            self.assertEqual(self.asked("redis/sentinel.py", "like=redis"), ("ok", "n2"))
 
     def test_mongodb_reaches_the_primary_by_its_address(self) -> None:
         def connect(address: str, **_options: bool) -> mock.MagicMock:
@@ -250,7 +305,7 @@ class MembersWithDnsNames(unittest.TestCase):
         driver.monitoring.CommandListener = object
         modules = {name: driver for name in ("pymongo", "pymongo.read_concern", "pymongo.write_concern")}
         with mock.patch.dict(sys.modules, modules):
-            self.assertEqual(self.asked("mongodb", "majority", "linearizable", "true"), ("ok", "n2"))
+            self.assertEqual(self.asked("", "like=mongodb"), ("ok", "n2"))
 
 
 if __name__ == "__main__":
