@@ -139,6 +139,7 @@ class Client(base.Client):
             raise Refused("mismatch")
 
     def on_txn(self, op: Op) -> list:
+        read: Callable[[Run, str], object]
         read = self.elements if op["workload"] == "list-append" else self.number
         done = []
         with self.transaction(op) as run:
