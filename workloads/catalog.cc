@@ -8,11 +8,13 @@
 #include "workloads/crdt_register.h"
 #include "workloads/crdt_set.h"
 #include "workloads/kafka.h"
+#include "workloads/leases.h"
 #include "workloads/list_append.h"
 #include "workloads/lock.h"
 #include "workloads/long_fork.h"
 #include "workloads/mutex.h"
 #include "workloads/queue.h"
+#include "workloads/revisions.h"
 #include "workloads/rw_register.h"
 #include "workloads/set.h"
 #include "workloads/unique_ids.h"
@@ -75,6 +77,14 @@ const std::vector<WorkloadKind>& catalog() {
       IntegerKind<MutexWorkload>::make_external(
           "mutex", "locks of an external system, which two clients must never hold at once",
           "acquire OWNER; release OWNER; ping. A lock that is taken, or is not this owner's, is a mismatch"),
+      IntegerKind<RevisionsWorkload>::make_external(
+          "revisions", "keys of an external system whose replies and watches must agree with its revisions",
+          "put, get and ping, and any of delete, stale-get, range, range-at, transaction, watch with poll, "
+          "compact and defragment. See docs/guides/revisions.md"),
+      IntegerKind<LeasesWorkload>::make_external(
+          "leases", "keys of an external system that must stay as long as their leases, and not much longer",
+          "grant MS and renew -> the time left in ms, or null if the lease is gone; revoke; read -> 1 or "
+          "null; ping"),
       IntegerKind<KafkaWorkload>::make_external(
           "kafka", "logs of an external system, which must not lose, repeat or reorder a message",
           "assign KEYS; send [[send KEY VALUE]] -> its offset; poll [[poll]] -> new records by key; ping"),

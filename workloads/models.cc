@@ -84,6 +84,8 @@ const std::vector<WorkloadModel>& workload_models() {
       {"lock-safety", {"lock"}},
       {"lock-overlap", {"mutex"}},
       {"mutex", {"mutex"}, [] { return make_checker(kLinearizable, check_mutex); }},
+      {"revisions", {"revisions"}},
+      {"leases", {"leases"}},
       {"kafka-log-drained", {"kafka"}},
       {"kafka-log", {"kafka"}, [] { return make_kafka_log_checker(FinalPolls::kNotPromised); }},
   };

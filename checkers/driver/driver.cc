@@ -169,7 +169,7 @@ std::size_t count_operations(const HistoryTable& history) {
 
 /// For who named no model, and whose history is of no register.
 void add_model_note(CheckReport& report) {
-  if (report.transactions || report.verdict() != Verdict::kUnknown) return;
+  if (report.model != "register" || report.verdict() != Verdict::kUnknown) return;
   const HistoryTable& history = report.history;
   for (std::size_t i = 0; i < history.size(); ++i) {
     const std::string& f = history.f_text(i);
@@ -385,7 +385,7 @@ Result<Finding> check_loaded(const LoadedHistory& loaded, const std::string& mod
   const std::optional<TransactionTable>& transactions = loaded.transactions;
   if (transactions ? transactions->access_count() == 0 : !can_be_judged(loaded.history, name))
     return nothing_checked(**checker);
-  const bool guessed = model.empty() || names_linearizability(model);
+  const bool guessed = name == "register" && model != name;
   const std::optional<std::string> no_register =
       transactions || !guessed ? std::nullopt : find_no_register(loaded.history);
   if (no_register) {

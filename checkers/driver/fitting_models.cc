@@ -160,6 +160,7 @@ std::string suggest_models(const HistoryTable& history) {
       Suggestion{{"txn"}, "serializable or strict-serializable"},
       Suggestion{{"send", "poll", "txn", "assign", "subscribe", "crash"}, "kafka-log"},
       Suggestion{{"echo"}, "echo"},
+      Suggestion{{"grant", "renew", "revoke", "read", "ping"}, "leases", has.words.contains("grant")},
       Suggestion{{"enqueue", "dequeue"}, "fifo-queue or total-queue"},
       Suggestion{{"enqueue", "dequeue", "drain"}, "total-queue"},
       Suggestion{{"acquire", "release"}, "mutex, owned-mutex or lock-safety"},
@@ -171,6 +172,9 @@ std::string suggest_models(const HistoryTable& history) {
       Suggestion{{"add", "remove", "contains", "read"}, "linearizable-set or crdt-set"},
       Suggestion{{"write", "read"}, "set-full, if each write adds an element", many && has.elements},
       Suggestion{{"get", "put", "append", "read", "write"}, "append", !many},
+      Suggestion{{"put", "delete", "get", "stale-get", "range", "range-at", "transaction", "compact",
+                  "defragment", "watch", "poll", "ping"},
+                 "revisions"},
   };
   for (const Suggestion& each : suggestions) {
     const bool known = std::ranges::all_of(has.words, [&](std::string_view word) {

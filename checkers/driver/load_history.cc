@@ -164,6 +164,9 @@ class HistoryLoader {
   }
 
   Result<LoadedHistory> judge() {
+    if (loaded_.format == HistoryFormat::kEtcd)
+      loaded_.unchecked.push_back(
+          {"etcd-details", "the versions of keys, the counts of ranges, and the previous values in events"});
     const std::uint64_t cut = events_cut();
     if (cut > 0) {
       loaded_.notes.emplace_back(
@@ -316,10 +319,6 @@ Result<LoadedHistory> load_folder(const std::string& path, HistoryLoader loader,
   for (std::size_t i = 0; i < parts.size(); ++i) files.push_back({.name = parts[i], .bytes = texts[i]});
   Result<LoadedHistory> loaded = std::move(loader).finish_folder(files);
   if (!loaded.ok()) return about_file(path, loaded.error());
-  const auto is_watch = [](const std::string& name) { return name.ends_with("watch.json"); };
-  if (loaded->format == HistoryFormat::kEtcd && std::ranges::any_of(*names, is_watch))
-    loaded->unchecked.push_back(
-        {"etcd-watches", "the watch events in watch.json. Only operations.json is read"});
   return loaded;
 }
 

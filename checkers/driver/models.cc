@@ -9,6 +9,8 @@
 #include "checkers/formats/json_text.h"
 #include "checkers/linearizability/linearizable.h"
 #include "checkers/linearizability/objects/objects.h"
+#include "checkers/revisions/leases.h"
+#include "checkers/revisions/revisions.h"
 #include "checkers/simple/availability.h"
 #include "checkers/simple/bank.h"
 #include "checkers/simple/convergence.h"
@@ -69,6 +71,8 @@ std::unique_ptr<Checker> make_simple_checker(std::string_view name) {
   if (name == "crdt-register") return make_crdt_register_checker();
   if (name == "kafka-log") return make_kafka_log_checker(FinalPolls::kNotPromised);
   if (name == "kafka-log-drained") return make_kafka_log_checker(FinalPolls::kOfEverything);
+  if (name == "revisions") return make_revisions_checker();
+  if (name == "leases") return make_leases_checker();
   if (name == "lock-safety") return make_lock_safety_checker(LockPart::kAll);
   if (name == "lock-overlap") return make_lock_safety_checker(LockPart::kOverlap);
   if (name == "lock-overrun") return make_lock_safety_checker(LockPart::kOverrun);
@@ -185,6 +189,13 @@ std::vector<ModelInfo> simple_model_infos() {
        "send, poll and txn on logs with offsets, as in Jepsen's Kafka test: no message is lost, duplicated "
        "or reordered"},
       {"kafka-log-drained", "like kafka-log, and every acknowledged message must be polled by the end"},
+      {"revisions",
+       "put, delete, get, range, transaction, compact and watch on a store with revisions, such as etcd: "
+       "every "
+       "reply and every watch agrees with one sequence of changes"},
+      {"leases",
+       "grant, renew, revoke and read: a key never goes before its lease can have ended, and does not stay "
+       "long after"},
       {"lock-safety",
        "acquire, release and the guarded operations: combines lock-overlap, lock-overrun, lock-fencing and "
        "lock-harm"},
@@ -254,6 +265,7 @@ Result<std::unique_ptr<Checker>> make_model_checker(std::string_view name) {
 // The same for all that have times: a history means the same in another format. What Knossos lets pass, an
 // answer of nil that cannot be, is wrong whoever wrote it down.
 std::string_view usual_model(HistoryFormat format) {
+  if (format == HistoryFormat::kEtcd) return "revisions";
   return has_bare_transactions(format) ? "causal-convergence" : "register";
 }
 

@@ -1,10 +1,8 @@
 #include "checkers/formats/etcd.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -17,236 +15,170 @@
 namespace ordeal {
 namespace {
 
-/// What the whole file tells about the values of revisions.
-class RevisionFacts {
- public:
-  explicit RevisionFacts(const std::vector<EtcdRecord>& records) {
-    for (const EtcdRecord& record : records) {
-      for (const EtcdStep& step : record.on_success) count_put(step);
-      for (const EtcdStep& step : record.on_failure) count_put(step);
-      if (record.answered()) learn_from(record);
-    }
-  }
-
-  /// The value that a key holds if and only if its last modification is this one; nothing when the file does
-  /// not tell.
-  [[nodiscard]] std::optional<Value> value_of(const std::string& key, std::int64_t revision) const {
-    if (revision == 0) return Value();
-    const auto fact = facts_.find({key, revision});
-    if (fact == facts_.end() || !fact->second) return std::nullopt;
-    const auto puts = puts_.find({key, *fact->second});
-    if (puts != puts_.end() && puts->second > 1) return std::nullopt;
-    return fact->second;
-  }
-
- private:
-  void count_put(const EtcdStep& step) {
-    if (step.kind == EtcdStepKind::kPut) ++puts_[{step.key, step.value}];
-  }
-  void learn_from(const EtcdRecord& record) {
-    for (const EtcdStep& step : record.taken()) {
-      if (step.kind == EtcdStepKind::kPut) learn(step.key, record.revision, step.value);
-    }
-    for (std::size_t i = 0; i < record.results.size(); ++i) {
-      const bool keys_only =
-          record.request == EtcdRequest::kRange ? record.range.keys_only : record.taken()[i].range.keys_only;
-      for (const EtcdKeyValue& found : record.results[i].found) {
-        if (!keys_only && found.revision > 0) learn(found.key, found.revision, found.value);
-      }
-    }
-  }
-  void learn(const std::string& key, std::int64_t revision, const Value& value) {
-    const auto [fact, fresh] = facts_.try_emplace({key, revision}, value);
-    if (!fresh && fact->second != value) fact->second = std::nullopt;
-  }
-
-  std::map<std::pair<std::string, Value>, std::uint64_t> puts_;  ///< whatever became of them
-  /// Nothing when answers contradict each other.
-  std::map<std::pair<std::string, std::int64_t>, std::optional<Value>> facts_;
-};
-
-/// A record as an operation of a history.
+/// A request as an operation of a history.
 struct Meaning {
   std::string f;
-  std::vector<Value> keys;  ///< one operation for each
   Value argument = {};
-  Value answer = {};
-  bool changes = true;    ///< whether it may change a key
-  bool mismatch = false;  ///< a cas that found another value
-  std::optional<std::uint64_t> version = {};
-  Value::Map told = {};     ///< extra members of the invocation
-  Value::Map learned = {};  ///< and of the completion
+  Value result = {};
 };
 
-bool is_get_of(const EtcdStep& step, const std::string& key) {
-  return step.kind == EtcdStepKind::kRange && step.range.is_get() && step.range.start == key;
+Value flag_of(bool truth) {
+  return truth ? 1 : 0;
 }
 
-class Translator {
- public:
-  explicit Translator(const RevisionFacts& facts) : facts_(facts) {}
+/// The first key after this one.
+std::string key_after(const std::string& key) {
+  return key + '\0';
+}
 
-  /// The error says what cannot be.
-  Result<Meaning> translate(const EtcdRecord& record) {
-    Result<Meaning> meaning =
-        record.request == EtcdRequest::kRange ? range(record, record.range) : transaction(record);
-    if (!meaning.ok()) return meaning;
-    if (record.answered() && record.revision > 0) meaning->learned.emplace("revision", record.revision);
-    if (!record.member.empty()) meaning->learned.emplace("member", record.member);
-    return meaning;
+/// The first key after all that begin with the prefix. Nil: there is none.
+Value key_after_prefix(std::string prefix) {
+  while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
+  if (prefix.empty()) return {};
+  ++prefix.back();
+  return prefix;
+}
+
+/// etcd spells "no end" as one zero byte.
+Value::List bounds_of(const EtcdRange& range) {
+  const Value end = range.end.empty()            ? key_after(range.start)
+                    : range.end == key_after("") ? Value()
+                                                 : range.end;
+  return {range.start, end, range.limit};
+}
+
+Value entries_of(const std::vector<EtcdKeyValue>& found, bool keys_only = false) {
+  Value::List entries;
+  for (const EtcdKeyValue& each : found) {
+    entries.emplace_back(keys_only ? Value::List{each.key, each.revision}
+                                   : Value::List{each.key, each.value, each.revision});
   }
+  return entries;
+}
 
-  [[nodiscard]] std::vector<std::string> notes() const {
-    std::vector<std::string> notes;
-    if (unknown_revisions_ > 0) {
-      notes.push_back(
-          fmt::format("{} compare-and-puts were read as txn, because no response shows the value at the "
-                      "expected revision, or that value was put twice",
-                      unknown_revisions_));
-    }
-    if (deletes_ > 0) {
-      notes.push_back(
-          fmt::format("{} deletes that found their key were read as writes of nil. Whether the key existed "
-                      "is not checked",
-                      deletes_));
-    }
-    return notes;
+/// A transaction's steps have no form for a read at an old revision, so it becomes one of no keys.
+bool is_old_read(const EtcdStep& step) {
+  return step.kind == EtcdStepKind::kRange && step.range.revision > 0;
+}
+
+Value step_argument(const EtcdStep& step) {
+  if (step.kind == EtcdStepKind::kPut) return Value::List{"put", step.key, step.value};
+  if (step.kind == EtcdStepKind::kDelete) return Value::List{"delete", step.key};
+  Value::List parts = is_old_read(step) ? Value::List{"", "", 0} : bounds_of(step.range);
+  parts.insert(parts.begin(), "range");
+  return parts;
+}
+
+Value step_result(const EtcdStep& step, const EtcdStepResult& result) {
+  if (step.kind == EtcdStepKind::kPut) return {};
+  if (step.kind == EtcdStepKind::kDelete) return result.deleted;
+  return is_old_read(step) ? Value::List() : entries_of(result.found, step.range.keys_only);
+}
+
+Meaning range_meaning(const EtcdRecord& record) {
+  const EtcdRange& range = record.range;
+  Meaning meaning{"range", bounds_of(range)};
+  if (range.revision > 0) {
+    meaning.f = "range-at";
+    meaning.argument.as_list()->emplace_back(range.revision);
+  } else if (range.end.empty()) {
+    meaning = {"get", range.start};
   }
+  if (record.answered())
+    meaning.result = Value::List{record.revision, entries_of(record.results.front().found, range.keys_only)};
+  return meaning;
+}
 
- private:
-  static Result<Meaning> range(const EtcdRecord& record, const EtcdRange& range) {
-    if (range.is_get()) return get(record, range.start);
-    return Meaning{.f = range.revision != 0 ? "read-at-revision" : "range",
-                   .keys = {range.end.empty() ? Value(range.start) : Value()},
-                   .argument = record.argument,
-                   .answer = record.answer,
-                   .changes = false};
-  }
-
-  static Result<Meaning> get(const EtcdRecord& record, const std::string& key) {
-    Meaning meaning{.f = "read", .keys = {Value(key)}, .changes = false};
-    if (!record.answered()) return meaning;
-    const std::vector<EtcdKeyValue>& found = record.results.front().found;
-    if (found.empty()) return meaning;
-    if (found.size() > 1 || found.front().key != key)
-      return invalid_argument(fmt::format("a get of \"{}\" returned a different key", key));
-    meaning.answer = found.front().value;
-    if (found.front().revision > 0) meaning.version = static_cast<std::uint64_t>(found.front().revision);
-    if (found.front().version > 0) meaning.learned.emplace("key-version", found.front().version);
-    return meaning;
-  }
-
-  Result<Meaning> transaction(const EtcdRecord& record) {
-    if (record.conditions.empty() && record.on_success.size() == 1) {
-      const EtcdStep& step = record.on_success.front();
-      if (step.kind == EtcdStepKind::kDelete) return remove(record, step.key);
-      if (step.kind == EtcdStepKind::kPut) return put(record, step);
-      if (step.range.is_get()) return get(record, step.range.start);
-    }
-    if (is_cas(record)) {
-      const EtcdCondition& condition = record.conditions.front();
-      if (const std::optional<Value> expected = facts_.value_of(condition.key, condition.revision))
-        return cas(record, *expected);
-      ++unknown_revisions_;
-    }
-    return unsupported(record);
-  }
-
-  static Meaning change(const EtcdRecord& record, std::string f, const std::string& key,
-                        const Value& argument) {
-    Meaning meaning{.f = std::move(f), .keys = {Value(key)}, .argument = argument, .answer = argument};
-    if (record.answered() && record.revision > 0)
-      meaning.version = static_cast<std::uint64_t>(record.revision);
-    return meaning;
-  }
-
-  static Meaning put(const EtcdRecord& record, const EtcdStep& step) {
-    // With a lease, it may go away at any time.
-    Meaning meaning = change(record, step.lease != 0 ? "put-with-lease" : "write", step.key, step.value);
-    if (step.lease != 0) meaning.told.emplace("lease", step.lease);
-    return meaning;
-  }
-
-  Result<Meaning> remove(const EtcdRecord& record, const std::string& key) {
-    Meaning meaning = change(record, "write", key, {});
-    if (!record.answered()) return meaning;
-    if (record.results.front().deleted == 0) {
-      meaning.f = "read";
-      meaning.version = std::nullopt;
-    } else {
-      ++deletes_;
-    }
-    return meaning;
-  }
-
-  static bool is_cas(const EtcdRecord& record) {
-    if (record.conditions.size() != 1 || record.conditions.front().version != 0 ||
-        record.on_success.size() != 1 || record.on_failure.size() > 1)
-      return false;
-    const std::string& key = record.conditions.front().key;
+Meaning transaction_meaning(const EtcdRecord& record) {
+  Value::List results;
+  for (std::size_t i = 0; i < record.results.size(); ++i)
+    results.push_back(step_result(record.taken()[i], record.results[i]));
+  if (record.conditions.empty() && record.on_success.size() == 1 && !record.condition_failed) {
     const EtcdStep& step = record.on_success.front();
-    return step.kind != EtcdStepKind::kRange && step.lease == 0 && step.key == key &&
-           (record.on_failure.empty() || is_get_of(record.on_failure.front(), key));
+    if (step.kind == EtcdStepKind::kPut) return {"put", Value::List{step.key, step.value}, record.revision};
+    if (step.kind == EtcdStepKind::kDelete)
+      return {"delete", step.key, Value::List{record.revision, results.empty() ? Value() : results.front()}};
   }
-
-  static Result<Meaning> cas(const EtcdRecord& record, const Value& expected) {
-    const EtcdCondition& condition = record.conditions.front();
-    Meaning meaning =
-        change(record, "cas", condition.key, Value::List{expected, record.on_success.front().value});
-    meaning.told.emplace("expected-revision", condition.revision);
-    meaning.mismatch = record.answered() && record.condition_failed;
-    if (!meaning.mismatch) return meaning;
-    meaning.version = std::nullopt;
-    if (record.on_failure.empty()) return meaning;
-    Result<Meaning> seen = get(record, condition.key);
-    if (!seen.ok()) return seen;
-    meaning.learned = std::move(seen->learned);
-    meaning.learned.emplace("seen", std::move(seen->answer));
-    return meaning;
+  Value::List conditions;
+  for (const EtcdCondition& each : record.conditions)
+    conditions.emplace_back(Value::List{each.key, each.version == 0 ? Value(each.revision) : Value()});
+  Value::List argument(1, Value(std::move(conditions)));
+  for (const std::vector<EtcdStep>* branch : {&record.on_success, &record.on_failure}) {
+    Value::List steps;
+    for (const EtcdStep& step : *branch) steps.push_back(step_argument(step));
+    argument.emplace_back(std::move(steps));
   }
+  return {"transaction", std::move(argument),
+          Value::List{record.revision, flag_of(!record.condition_failed), std::move(results)}};
+}
 
-  static Meaning unsupported(const EtcdRecord& record) {
-    std::set<std::string> keys;
-    for (const std::vector<EtcdStep>* steps : {&record.on_success, &record.on_failure}) {
-      for (const EtcdStep& step : *steps) {
-        if (step.kind != EtcdStepKind::kRange) keys.insert(step.key);
-      }
-    }
-    Meaning meaning{.f = "txn",
-                    .keys = {},
-                    .argument = record.argument,
-                    .answer = record.answer,
-                    .changes = !keys.empty()};
-    for (const std::string& key : keys) meaning.keys.emplace_back(key);
-    if (keys.empty()) meaning.keys.emplace_back();
-    return meaning;
+std::optional<Meaning> meaning_of(const EtcdRecord& record) {
+  switch (record.request) {
+    case EtcdRequest::kRange:
+      return range_meaning(record);
+    case EtcdRequest::kTxn:
+      return transaction_meaning(record);
+    case EtcdRequest::kCompact:
+      return Meaning{"compact", record.compact_to, record.compact_to};
+    case EtcdRequest::kDefragment:
+      return Meaning{"defragment"};
+    case EtcdRequest::kLeaseGrant:
+    case EtcdRequest::kLeaseRevoke:
+      break;
   }
+  return std::nullopt;
+}
 
-  const RevisionFacts& facts_;
-  std::uint64_t unknown_revisions_ = 0;
-  std::uint64_t deletes_ = 0;
-};
+bool says_compacted(std::string_view error) {
+  return error.find("required revision has been compacted") != std::string_view::npos;
+}
 
 /// Puts calls and returns in the order of their times.
 class Timeline {
  public:
-  void add(ProcessId process, const Value& key, const Meaning& meaning, const EtcdRecord& record) {
-    Op call;
-    call.process = process;
-    call.f = meaning.f;
-    call.key = key;
-    if (meaning.f != "read") call.value = meaning.argument;
-    call.extra = meaning.told;
-    push(record.call, false, call);
-    Op completion = std::move(call);
-    completion.extra = meaning.learned;
-    completion.type = outcome(meaning, record);
-    completion.error = meaning.mismatch          ? "mismatch"
-                       : !record.refused.empty() ? record.refused
-                                                 : record.error;
-    if (completion.type == OpType::kOk) completion.value = meaning.answer;
-    completion.version = meaning.version;
-    push(record.completed, true, std::move(completion));
+  void add(const Meaning& meaning, const EtcdRecord& record) {
+    Op op = invocation(ProcessId(record.client), meaning);
+    push(record.call, false, op);
+    op.error = !record.refused.empty() ? record.refused : record.error;
+    op.type = !record.refused.empty() ? OpType::kFail : !record.error.empty() ? OpType::kInfo : OpType::kOk;
+    if (op.type == OpType::kOk) op.value = meaning.result;
+    if (meaning.f == "range-at" && says_compacted(op.error)) {
+      op.type = OpType::kOk;
+      op.value = "compacted";
+      op.error.clear();
+    }
+    if (!record.member.empty()) op.extra.emplace("member", record.member);
+    push(record.completed, true, std::move(op));
+  }
+
+  /// An operation that takes no time. It comes after the calls of that moment.
+  void add_at(std::int64_t time, ProcessId process, const Meaning& meaning) {
+    Op op = invocation(process, meaning);
+    push(time, true, op);
+    op.type = OpType::kOk;
+    op.value = meaning.result;
+    push(time, true, std::move(op));
+  }
+
+  /// A watch without a revision begins when etcd receives it, so only its first response tells where.
+  void add_watch(ProcessId process, const EtcdWatch& watch) {
+    std::int64_t first = watch.revision;
+    bool is_open = false;
+    std::int64_t time = 0;
+    for (const EtcdWatchResponse& response : watch.responses) {
+      if (first <= 0 && response.is_progress) first = response.revision + 1;
+      if (first <= 0 && !response.events.empty()) first = response.events.front().revision;
+      if (first <= 0) continue;
+      time = std::max(time, response.time);
+      const Value end = watch.is_prefix ? key_after_prefix(watch.key) : key_after(watch.key);
+      if (!std::exchange(is_open, true)) add_at(time, process, {"watch", Value::List{watch.key, end, first}});
+      const Value progress = response.is_progress ? Value(response.revision) : Value();
+      if (response.error.empty()) {
+        add_at(time, process, {"poll", {}, Value::List{progress, entries_of(response.events)}});
+      } else if (says_compacted(response.error)) {
+        add_at(time, process, {"poll", {}, "compacted"});
+      }
+    }
   }
 
   Result<ParsedHistory> finish() && {
@@ -266,10 +198,12 @@ class Timeline {
     Op op;
   };
 
-  static OpType outcome(const Meaning& meaning, const EtcdRecord& record) {
-    if (meaning.mismatch || !record.refused.empty()) return OpType::kFail;
-    if (!record.error.empty()) return meaning.changes ? OpType::kInfo : OpType::kFail;
-    return OpType::kOk;
+  static Op invocation(ProcessId process, const Meaning& meaning) {
+    Op op;
+    op.process = process;
+    op.f = meaning.f;
+    op.value = meaning.argument;
+    return op;
   }
 
   void push(std::int64_t time, bool completes, Op op) {
@@ -278,6 +212,10 @@ class Timeline {
 
   std::vector<Event> events_;
 };
+
+bool is_named(std::string_view path, std::string_view name) {
+  return path.substr(path.rfind('/') + 1) == name;
+}
 
 class EtcdReader {
  public:
@@ -302,6 +240,12 @@ class EtcdReader {
       if (!object.ok()) return invalid_argument(prefix + object.error().message);
       if (!*object) return {};
       const std::string place = fmt::format("{}line {}", prefix, (*object)->line);
+      if (is_named(file.name, "watch.json")) {
+        Result<EtcdWatch> watch = read_etcd_watch((*object)->members);
+        if (!watch.ok()) return invalid_argument(fmt::format("{}: {}", place, watch.error().message));
+        watches_.push_back(*std::move(watch));
+        continue;
+      }
       Result<EtcdRecord> record = read_etcd_record((*object)->members);
       if (!record.ok()) return invalid_argument(fmt::format("{}: {}", place, record.error().message));
       record->place = place;
@@ -327,50 +271,41 @@ class EtcdReader {
   }
 
   Result<ParsedHistory> make_history() {
-    const RevisionFacts facts(records_);
-    Translator translator(facts);
     Timeline timeline;
     std::int64_t next_process = records_.empty() ? 0 : records_.back().client + 1;
+    const ProcessId expiring(next_process++);
+    std::set<std::string> leased;
     for (const EtcdRecord& record : records_) {
-      if (record.request != EtcdRequest::kRange && record.request != EtcdRequest::kTxn) {
-        ++left_out_[to_text(record.request)];
-        continue;
+      const std::optional<Meaning> meaning = meaning_of(record);
+      if (meaning) timeline.add(*meaning, record);
+      if (!meaning) ++left_out_;
+      for (const std::vector<EtcdStep>* branch : {&record.on_success, &record.on_failure}) {
+        for (const EtcdStep& step : *branch) {
+          if (step.lease != 0 && leased.insert(step.key).second)
+            timeline.add_at(record.call, expiring, {"expire", step.key, step.key});
+        }
       }
-      Result<Meaning> meaning = translator.translate(record);
-      if (!meaning.ok())
-        return invalid_argument(fmt::format("{}: {}", record.place, meaning.error().message));
-      for (std::size_t i = 0; i < meaning->keys.size(); ++i) {
-        const ProcessId process(i == 0 ? record.client : next_process++);
-        timeline.add(process, meaning->keys[i], *meaning, record);
-      }
-      if (meaning->keys.size() > 1) ++spread_;
     }
+    for (const EtcdWatch& watch : watches_) timeline.add_watch(ProcessId(next_process++), watch);
     Result<ParsedHistory> finished = std::move(timeline).finish();
-    if (finished.ok()) add_notes(translator.notes(), finished->notes);
+    if (finished.ok()) add_notes(finished->notes);
     return finished;
   }
 
-  void add_notes(const std::vector<std::string>& more, std::vector<std::string>& notes) const {
+  void add_notes(std::vector<std::string>& notes) const {
     if (skipped_ > 0)
-      notes.push_back(
-          fmt::format("{} files were skipped because they are not named operations.json", skipped_));
-    if (!left_out_.empty()) {
-      std::vector<std::string> counts;
-      for (const auto& [request, count] : left_out_) counts.push_back(fmt::format("{} {}", count, request));
-      notes.push_back(fmt::format("left out because they change no key that other operations use: {}",
-                                  fmt::join(counts, ", ")));
-    }
-    notes.insert(notes.end(), more.begin(), more.end());
-    if (spread_ > 0) {
       notes.push_back(fmt::format(
-          "{} txn may change several keys, so each appears once per key, under a separate process", spread_));
-    }
+          "{} files were skipped because they are not named operations.json or watch.json", skipped_));
+    if (left_out_ > 0)
+      notes.push_back(fmt::format(
+          "{} grants and revocations of leases were left out. A key that had a lease may be gone at any time",
+          left_out_));
   }
 
   std::vector<EtcdRecord> records_;  ///< at last by client
-  std::map<std::string_view, std::uint64_t> left_out_;
+  std::vector<EtcdWatch> watches_;
+  std::uint64_t left_out_ = 0;
   std::uint64_t skipped_ = 0;
-  std::uint64_t spread_ = 0;
 };
 
 }  // namespace
@@ -380,7 +315,7 @@ Result<ParsedHistory> parse_etcd(std::span<const NamedBytes> files) {
 }
 
 bool is_etcd_file(std::string_view name) {
-  return name == "operations.json" || name.ends_with("/operations.json");
+  return is_named(name, "operations.json") || is_named(name, "watch.json");
 }
 
 }  // namespace ordeal

@@ -45,7 +45,31 @@ class RecordReader {
     return record;
   }
 
+  Result<EtcdWatch> read_watch() {
+    const Value whole(members_);
+    const Value& request = object(whole, "Request");
+    EtcdWatch watch{text(request, "Key"), flag(request, "WithPrefix"), integer(request, "Revision"), {}};
+    for (const Value& each : list(whole, "Responses")) {
+      watch.responses.push_back({.events = {},
+                                 .is_progress = flag(each, "IsProgressNotify"),
+                                 .revision = integer(each, "Revision"),
+                                 .time = required_integer(each, "Time"),
+                                 .error = text(each, "Error")});
+      for (const Value& found : list(each, "Events")) watch.responses.back().events.push_back(event(found));
+    }
+    if (problem_) return *problem_;
+    return watch;
+  }
+
  private:
+  EtcdKeyValue event(const Value& from) {
+    const std::string type = text(from, "Type");
+    if (type != "put-operation" && type != "delete-operation")
+      fail("Type", member(from, "Type"), "put-operation or delete-operation");
+    return {text(from, "Key"), type == "put-operation" ? value(from) : Value(),
+            required_integer(from, "Revision")};
+  }
+
   void fail(std::string_view name, const Value& found, std::string_view what) {
     if (!problem_) {
       problem_ = invalid_argument(fmt::format("\"{}\" is {}, expected {}", name,
@@ -107,17 +131,18 @@ class RecordReader {
     }
     record.request = at->second;
     if (record.request == EtcdRequest::kRange) {
-      record.argument = object(input, "Range");
-      record.range = range(record.argument);
+      record.range = range(object(input, "Range"));
+    } else if (record.request == EtcdRequest::kCompact) {
+      record.compact_to = integer(object(input, "Compact"), "Revision");
     } else if (record.request == EtcdRequest::kTxn) {
-      record.argument = object(input, "Txn");
-      for (const Value& each : list(record.argument, "Conditions")) {
+      const Value& txn = object(input, "Txn");
+      for (const Value& each : list(txn, "Conditions")) {
         record.conditions.push_back({.key = text(each, "Key"),
                                      .revision = integer(each, "ExpectedRevision"),
                                      .version = integer(each, "ExpectedVersion")});
       }
-      record.on_success = steps(record.argument, "OperationsOnSuccess");
-      record.on_failure = steps(record.argument, "OperationsOnFailure");
+      record.on_success = steps(txn, "OperationsOnSuccess");
+      record.on_failure = steps(txn, "OperationsOnFailure");
     }
   }
 
@@ -125,6 +150,7 @@ class RecordReader {
     return {.start = text(from, "Start"),
             .end = text(from, "End"),
             .revision = integer(from, "Revision"),
+            .limit = integer(from, "Limit"),
             .keys_only = flag(from, "KeysOnly")};
   }
 
@@ -166,8 +192,7 @@ class RecordReader {
     for (const Value& each : list(from, "KVs")) {
       result.found.push_back({.key = text(each, "Key"),
                               .value = value(each),
-                              .revision = integer(each, "ModRevision"),
-                              .version = integer(each, "Version")});
+                              .revision = required_integer(each, "ModRevision")});
     }
     result.deleted = integer(from, "Deleted");
     return result;
@@ -181,21 +206,17 @@ class RecordReader {
     record.member = text(output, "member-id");
     if (!record.answered()) return;
     if (record.request == EtcdRequest::kRange) {
-      record.answer = object(output, "Range");
-      record.results.push_back(result(record.answer));
+      record.results.push_back(result(object(output, "Range")));
     } else if (record.request == EtcdRequest::kTxn) {
-      record.answer = object(output, "Txn");
-      record.condition_failed = flag(record.answer, "Failure");
-      for (const Value& each : list(record.answer, "Results")) record.results.push_back(result(each));
-      check_results(record);
+      const Value& answer = object(output, "Txn");
+      record.condition_failed = flag(answer, "Failure");
+      for (const Value& each : list(answer, "Results")) record.results.push_back(result(each));
+      const std::size_t steps = record.taken().size();
+      if (record.results.size() != steps)
+        fail("Results", member(answer, "Results"),
+             fmt::format("one result for each of the {} operations", steps));
     }
-  }
-
-  void check_results(const EtcdRecord& record) {
-    const std::size_t steps = record.taken().size();
-    if (record.results.size() != steps)
-      fail("Results", member(record.answer, "Results"),
-           fmt::format("one result for each of the {} operations", steps));
+    if (!record.results.empty()) record.revision = required_integer(output, "Revision");
   }
 
   const Value::Map& members_;
@@ -206,15 +227,12 @@ class RecordReader {
 
 }  // namespace
 
-std::string_view to_text(EtcdRequest request) {
-  for (const auto& [text, each] : kRequests) {
-    if (each == request) return text;
-  }
-  return "range";
-}
-
 Result<EtcdRecord> read_etcd_record(const Value::Map& members) {
   return RecordReader(members).read();
+}
+
+Result<EtcdWatch> read_etcd_watch(const Value::Map& members) {
+  return RecordReader(members).read_watch();
 }
 
 }  // namespace ordeal

@@ -1,6 +1,7 @@
 #pragma once
-// One operation as the robustness tests of etcd persist it (tests/robustness/report and model in its
-// repository), an object with ClientId, Input, Call, Output and Return: what etcd.h makes histories of.
+// One operation or watch as the robustness tests of etcd persist it (tests/robustness/report and model in its
+// repository). An operation has ClientId, Input, Call, Output and Return, and a watch has Request and
+// Responses. They are what etcd.h makes histories of.
 
 #include "common/result.h"
 #include "common/value.h"
@@ -13,17 +14,13 @@
 namespace ordeal {
 
 enum class EtcdRequest : std::uint8_t { kRange, kTxn, kLeaseGrant, kLeaseRevoke, kDefragment, kCompact };
-/// As etcd spells it: "range", "leaseGrant".
-[[nodiscard]] std::string_view to_text(EtcdRequest request);
 
 struct EtcdRange {
   std::string start;
   std::string end;  ///< empty: the key `start` alone
   std::int64_t revision = 0;
+  std::int64_t limit = 0;
   bool keys_only = false;
-
-  /// Whether it is what a register calls a read.
-  [[nodiscard]] bool is_get() const { return end.empty() && revision == 0 && !keys_only; }
 };
 
 enum class EtcdStepKind : std::uint8_t { kRange, kPut, kDelete };
@@ -45,9 +42,8 @@ struct EtcdCondition {
 
 struct EtcdKeyValue {
   std::string key;
-  Value value;
+  Value value;                ///< nil in the event of a delete
   std::int64_t revision = 0;  ///< of its last modification
-  std::int64_t version = 0;
 };
 
 struct EtcdStepResult {
@@ -64,7 +60,7 @@ struct EtcdRecord {
   std::vector<EtcdCondition> conditions;
   std::vector<EtcdStep> on_success;
   std::vector<EtcdStep> on_failure;
-  Value argument;  ///< the request of a range or transaction as it stands in the file
+  std::int64_t compact_to = 0;
 
   std::string refused;  ///< an error that says that nothing happened
   std::string error;    ///< an error after which nobody knows
@@ -72,7 +68,6 @@ struct EtcdRecord {
   std::string member;
   bool condition_failed = false;
   std::vector<EtcdStepResult> results;  ///< of the steps that were taken, or of the range
-  Value answer;                         ///< of a range or transaction as it stands in the file
 
   std::string place;  ///< "client-1/operations.json: line 7", for messages
 
@@ -83,7 +78,23 @@ struct EtcdRecord {
   }
 };
 
-/// The error says which member is wrong and what was expected.
+struct EtcdWatchResponse {
+  std::vector<EtcdKeyValue> events;
+  bool is_progress = false;
+  std::int64_t revision = 0;
+  std::int64_t time = 0;  ///< ns
+  std::string error;
+};
+
+struct EtcdWatch {
+  std::string key;
+  bool is_prefix = false;
+  std::int64_t revision = 0;  ///< the first that it wants; 0: the next one
+  std::vector<EtcdWatchResponse> responses;
+};
+
+/// The errors say which member is wrong and what was expected.
 [[nodiscard]] Result<EtcdRecord> read_etcd_record(const Value::Map& members);
+[[nodiscard]] Result<EtcdWatch> read_etcd_watch(const Value::Map& members);
 
 }  // namespace ordeal

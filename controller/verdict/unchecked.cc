@@ -13,6 +13,7 @@
 #include "controller/verdict/damaged_nodes.h"
 #include "controller/verdict/rounds.h"
 #include "controller/verdict/rules.h"
+#include "workloads/revisions.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -37,6 +38,16 @@ void add_dropped_checkers(const Plan& plan, std::vector<Unchecked>& unchecked) {
     unchecked.push_back(
         {"checker-left-out", fmt::format("the workload's check {}, because {}", checker->name(), cause)});
   }
+}
+
+void add_unsent_operations(const Plan& plan, std::vector<Unchecked>& unchecked) {
+  if (plan.workload.name != kRevisions || has_own_workload(plan)) return;
+  const std::vector<std::string_view> unsent = operations_left_out(plan.workload);
+  if (unsent.empty()) return;
+  unchecked.push_back(
+      {"operations-left-out",
+       fmt::format("the operations {}, because the client lacks them or the plan does not ask for them",
+                   fmt::join(unsent, ", "))});
 }
 
 /// Faults that end before the election timeout never test a failover.
@@ -121,6 +132,7 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
     add_spared_parts(info, faults, unchecked);
   }
   add_dropped_checkers(plan, unchecked);
+  add_unsent_operations(plan, unchecked);
   std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began; });
   if (faults.empty()) {
     unchecked.push_back({"no-faults", "behaviour under faults, because no fault took effect"});

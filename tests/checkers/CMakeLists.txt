@@ -65,6 +65,11 @@ ordeal_test(simple_checkers_test
   DEPS ordeal::formats ordeal::simple_checkers
   TIMEOUT ${twins_timeout} PLAIN)
 
+ordeal_test(revisions_test
+  SOURCES revisions/leases_test.cc revisions/reference.cc revisions/revisions_test.cc
+  DEPS ordeal::formats ordeal::revision_checkers
+  TIMEOUT ${twins_timeout} PLAIN)
+
 ordeal_test(history_table_test
   SOURCES completion_test.cc formats/plain_event_test.cc history_table_test.cc
   DEPS ordeal::checker_base ordeal::formats)

@@ -99,7 +99,7 @@ inline const std::vector<Folder> kFolders = {
      true},
     {"controller/verdict",
      {"common", "checkers", "nemesis/faults", "controller/plan", "controller/run",
-      "controller/store/run_info.h", "controller/timeline"},
+      "controller/store/run_info.h", "controller/timeline", "workloads/revisions.h"},
      {"fmt"},
      true},
     {"controller/sim",

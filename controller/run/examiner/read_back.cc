@@ -87,9 +87,11 @@ void ReadBack::list_reads(MonotonicTime now) {
   // A client program may read more strictly then, and checkers of convergence compare the marked reads.
   const bool marks =
       system_kind(plan_).has_client_programs || powers_of(plan_).merges || workload_.allows_stale_reads();
-  std::set<std::vector<Value>> seen;
+  std::set<std::pair<std::vector<Value>, Value>> seen;
   while (std::optional<Op> op = workload_.next_final(rng_, ProcessId(0))) {
-    if (!has_own_workload(plan_) && !seen.insert(keys_touched(op->key, op->value)).second) continue;
+    // A transaction is known by its keys, in any order. Reads of one key may ask for different parts of it.
+    const Value part = op->key.is_nil() ? Value() : Value(Value::List{op->f, op->value});
+    if (!has_own_workload(plan_) && !seen.emplace(keys_touched(op->key, op->value), part).second) continue;
     if (marks) op->extra["final"] = true;
     Read& read = reads_.emplace_back(Read{*std::move(op), {}});
     for (const NodeId node : nodes_.entries()) {

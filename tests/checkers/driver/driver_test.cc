@@ -188,16 +188,16 @@ TEST_F(CheckFile, ReadsTheFilesOfAFolder) {
     std::string text = operation;
     text[text.find('#')] = client[0];
     write("report/client-" + client + "/operations.json", text);
-    write("report/client-" + client + "/watch.json", "no operations");
+    write("report/client-" + client + "/watch.json", R"({"Request":{"Key":"a"},"Responses":[]})");
   }
   CheckOptions options;
   options.format = "etcd";
   const Result<CheckReport> report = check_file((folder_ / "report").string(), options);
   ASSERT_TRUE(report.ok()) << report.error().message;
   EXPECT_EQ(report->operations, 2u);
-  EXPECT_EQ(report->model, "register");
+  EXPECT_EQ(report->model, "revisions");
   EXPECT_EQ(report->verdict(), Verdict::kValid);
-  EXPECT_EQ(report->findings.front().unchecked.at(0).code, "etcd-watches");
+  EXPECT_EQ(report->findings.front().unchecked.at(0).code, "etcd-details");
   EXPECT_EQ(check_file((folder_ / "report").string(), {})->operations, 2U) << "the folder shows its format";
   EXPECT_THAT(error_of((folder_ / "report/client-1/operations.json").string()),
               HasSubstr("this file holds only one of 2 clients. Pass the folder that holds all of them"));

@@ -1,5 +1,7 @@
 #include "checkers/formats/etcd.h"
 
+#include "checkers/formats/json_text.h"
+
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -65,15 +67,17 @@ ParsedHistory parse_report(const std::string& text) {
   return *std::move(parsed);
 }
 
-/// The members that matter here, an operation a line.
+/// Each operation on a line, in the order of the completions.
 std::string told(const ParsedHistory& parsed) {
   std::string out;
+  std::map<ProcessId, Value> arguments;
   for (const Op& op : parsed.history) {
-    out += fmt::format("{} p{} {} {} {} {}", op.time.ns(), op.process.value(), to_text(op.type), op.f,
-                       to_text(op.key), to_text(op.value));
-    if (op.version) out += fmt::format(" @{}", *op.version);
-    if (!op.error.empty()) out += " " + op.error;
-    out += '\n';
+    if (op.type == OpType::kInvoke) {
+      arguments[op.process] = op.value;
+      continue;
+    }
+    out += fmt::format("p{} {} {} -> {}\n", op.process.value(), op.f, print_json(arguments[op.process]),
+                       op.type == OpType::kOk ? print_json(op.value) : std::string(to_text(op.type)));
   }
   return out;
 }
@@ -84,104 +88,68 @@ std::string report_error(const std::string& text) {
   return parsed.ok() ? "no error" : parsed.error().message;
 }
 
-TEST(Etcd, GetsPutsAndDeletesAreReadsAndWrites) {
+TEST(Etcd, GetsPutsAndDeletesKeepTheirRevisions) {
   const ParsedHistory parsed =
       parse_report(record(1, 10, 20, txn("", put_step("a", "1")), done(false, std::string(kNothing), 2)) +
                    record(1, 30, 40, get("a"), got(found("a", "1", 2), 2)) +
                    record(1, 50, 60, txn("", delete_step("a")), done(false, R"({"Deleted":1})", 3)) +
                    record(1, 70, 80, txn("", delete_step("a")), done(false, R"({"Deleted":0})", 3)) +
                    record(1, 90, 95, get("a"), got(R"({"KVs":[],"Count":0})", 3)));
-  EXPECT_EQ(told(parsed),
-            "10 p1 invoke write \"a\" \"1\"\n"
-            "20 p1 ok write \"a\" \"1\" @2\n"
-            "30 p1 invoke read \"a\" nil\n"
-            "40 p1 ok read \"a\" \"1\" @2\n"
-            "50 p1 invoke write \"a\" nil\n"
-            "60 p1 ok write \"a\" nil @3\n"
-            "70 p1 invoke read \"a\" nil\n"
-            "80 p1 ok read \"a\" nil\n"
-            "90 p1 invoke read \"a\" nil\n"
-            "95 p1 ok read \"a\" nil\n");
-  EXPECT_EQ(parsed.history[1].extra, (Value::Map{{"revision", 2}, {"member", "8e9e05c52164694d"}}));
-  EXPECT_EQ(parsed.history[3].extra, (Value::Map{{"revision", 2}, {"key-version", 1}}));
-  EXPECT_THAT(parsed.notes,
-              ElementsAre(HasSubstr("1 deletes that found their key were read as writes of nil")));
-}
-
-TEST(Etcd, ARevisionWhoseValueIsKnownIsACas) {
-  const std::string range_a = R"({"Type":"range-operation","Range":{"Start":"a","End":""}})";
-  const ParsedHistory parsed = parse_report(
-      record(1, 10, 20, txn(revision_is("a", 0), put_step("a", "1")), done(false, std::string(kNothing), 2)) +
-      record(1, 30, 40, txn(revision_is("a", 2), put_step("a", "2"), range_a),
-             done(false, std::string(kNothing), 3)) +
-      record(1, 50, 60, txn(revision_is("a", 2), put_step("a", "3"), range_a),
-             done(true, found("a", "2", 3), 3)) +
-      record(1, 70, 80, txn(revision_is("a", 2), delete_step("a")), done(true, "", 3)) +
-      record(1, 90, 95, txn(revision_is("a", 3), delete_step("a")), std::string(kTimedOut)));
-  EXPECT_EQ(told(parsed),
-            "10 p1 invoke cas \"a\" [nil \"1\"]\n"
-            "20 p1 ok cas \"a\" [nil \"1\"] @2\n"
-            "30 p1 invoke cas \"a\" [\"1\" \"2\"]\n"
-            "40 p1 ok cas \"a\" [\"1\" \"2\"] @3\n"
-            "50 p1 invoke cas \"a\" [\"1\" \"3\"]\n"
-            "60 p1 fail cas \"a\" [\"1\" \"3\"] mismatch\n"
-            "70 p1 invoke cas \"a\" [\"1\" nil]\n"
-            "80 p1 fail cas \"a\" [\"1\" nil] mismatch\n"
-            "90 p1 invoke cas \"a\" [\"2\" nil]\n"
-            "95 p1 info cas \"a\" [\"2\" nil] etcdserver: request timed out\n");
-  EXPECT_EQ(parsed.history[2].extra, (Value::Map{{"expected-revision", 2}}));
-  EXPECT_EQ(*parsed.history[5].extra.find("seen"), (std::pair<const std::string, Value>("seen", "2")));
+  EXPECT_EQ(told(parsed), R"(p1 put ["a","1"] -> 2
+p1 get "a" -> [2,[["a","1",2]]]
+p1 delete "a" -> [3,1]
+p1 delete "a" -> [3,0]
+p1 get "a" -> [3,[]]
+)");
+  EXPECT_EQ(parsed.history[1].extra, (Value::Map{{"member", "8e9e05c52164694d"}}));
   EXPECT_THAT(parsed.notes, ElementsAre());
 }
 
-TEST(Etcd, ARevisionWhoseValueIsNotKnownIsATxn) {
-  // 1 was put twice, so that to hold 1 is not to be at revision 2; nobody tells of revision 9.
+TEST(Etcd, TransactionsKeepTheirConditionsAndBothBranches) {
+  const std::string range_a = R"({"Type":"range-operation","Range":{"Start":"a","End":"b"}})";
   const ParsedHistory parsed = parse_report(
-      record(1, 10, 20, txn("", put_step("a", "1")), done(false, std::string(kNothing), 2)) +
-      record(2, 10, 20, txn("", put_step("a", "1")), std::string(kTimedOut)) +
-      record(1, 30, 40, txn(revision_is("a", 2), put_step("a", "2")), done(false, std::string(kNothing), 3)) +
-      record(1, 50, 60, txn(revision_is("a", 9), put_step("a", "3")), done(true, "", 3)));
-  EXPECT_THAT(told(parsed), HasSubstr("30 p1 invoke txn \"a\" {"));
-  EXPECT_THAT(told(parsed), HasSubstr("50 p1 invoke txn \"a\" {"));
-  EXPECT_THAT(
-      parsed.notes,
-      ElementsAre(HasSubstr("2 compare-and-puts were read as txn, because no response shows the value")));
+      record(1, 50, 60, txn(revision_is("a", 2), put_step("a", "3"), range_a),
+             done(true, found("a", "2", 3), 3)) +
+      record(1, 70, 80, txn(R"({"Key":"a","ExpectedVersion":4})", delete_step("a")), std::string(kTimedOut)));
+  EXPECT_EQ(told(parsed),
+            R"(p1 transaction [[["a",2]],[["put","a","3"]],[["range","a","b",0]]] -> [3,0,[[["a","2",3]]]]
+p1 transaction [[["a",null]],[["delete","a"]],[]] -> info
+)");
 }
 
-TEST(Etcd, WhatNoRegisterHasKeepsItsName) {
+TEST(Etcd, RangesCompactionsAndLeasesHaveTheirOperations) {
   const ParsedHistory parsed = parse_report(
       record(1, 10, 20, txn("", put_step("a", "1", 77)), done(false, std::string(kNothing), 2)) +
-      record(1, 30, 40, R"({"Type":"range","Range":{"Start":"a","End":"b"}})", got(found("a", "1", 2), 2)) +
-      record(1, 50, 60, R"({"Type":"range","Range":{"Start":"a","Revision":2}})",
-             got(found("a", "1", 2), 2)) +
-      record(7, 50, 60, txn("", put_step("a", "2") + "," + delete_step("b")),
-             done(false, fmt::format("{0},{0}", kNothing), 3)) +
+      record(1, 30, 40, R"({"Type":"range","Range":{"Start":"a","End":"\u0000","Limit":5,"KeysOnly":true}})",
+             got(found("a", "", 2), 2)) +
+      record(1, 50, 60, R"({"Type":"range","Range":{"Start":"a","End":"b","Revision":1}})",
+             R"({"ClientError":"etcdserver: mvcc: required revision has been compacted"})") +
       record(1, 70, 80, R"({"Type":"compact","Compact":{"Revision":2}})", R"({"Compact":{},"Revision":-1})") +
-      record(1, 90, 95, R"({"Type":"leaseGrant","LeaseGrant":{"LeaseID":77}})", R"({"LeaseGrant":{}})"));
-  std::string fs;
-  for (const Op& op : parsed.history) {
-    if (op.type == OpType::kInvoke)
-      fs += fmt::format("p{} {} {}; ", op.process.value(), op.f, to_text(op.key));
-  }
-  EXPECT_EQ(fs,
-            "p1 put-with-lease \"a\"; p1 range nil; p1 read-at-revision \"a\"; p7 txn \"a\"; p8 txn \"b\"; ");
-  EXPECT_THAT(
-      parsed.notes,
-      ElementsAre("left out because they change no key that other operations use: 1 compact, 1 leaseGrant",
-                  HasSubstr("1 txn may change several keys, so each appears once per key")));
+      record(1, 82, 84, txn("", delete_step("a")), R"({"Persisted":true,"PersistedRevision":4})") +
+      record(2, 90, 95, R"({"Type":"leaseGrant","LeaseGrant":{"LeaseID":77}})", R"({"LeaseGrant":{}})"));
+  EXPECT_EQ(told(parsed), R"(p3 expire "a" -> "a"
+p1 put ["a","1"] -> 2
+p1 range ["a",null,5] -> [2,[["a",2]]]
+p1 range-at ["a","b",0,1] -> "compacted"
+p1 compact 2 -> 2
+p1 delete "a" -> info
+)");
+  EXPECT_THAT(parsed.notes, ElementsAre(HasSubstr("1 grants and revocations of leases were left out")));
 }
 
-TEST(Etcd, AnUnknownReadFailedAndAnUnknownChangeIsInfo) {
-  const ParsedHistory parsed = parse_report(
-      record(1, 10, 20, get("a"), std::string(kTimedOut)) +
-      record(1, 30, 40, R"({"Type":"range","Range":{"Start":"a","Revision":1}})",
-             R"({"ClientError":"required revision has been compacted"})") +
-      record(1, 50, 60, txn("", delete_step("a")), R"({"Persisted":true,"PersistedRevision":4})"));
-  EXPECT_EQ(parsed.history.at(1).type, OpType::kFail);
-  EXPECT_EQ(parsed.history.at(3).error, "required revision has been compacted");
-  EXPECT_EQ(parsed.history.at(3).type, OpType::kFail);
-  EXPECT_EQ(parsed.history.at(5).type, OpType::kInfo);
-  EXPECT_EQ(parsed.history.at(5).error, "persisted, but not answered");
+TEST(Etcd, AWatchHasAPollForEachResponse) {
+  const std::string watches = R"({"Request":{"Key":"k/","WithPrefix":true},"Responses":[
+      {"Events":[{"Type":"delete-operation","Key":"k/a","Revision":4}],"Revision":9,"Time":20},
+      {"IsProgressNotify":true,"Revision":9,"Time":20},
+      {"Error":"mvcc: required revision has been compacted","Time":30}]})";
+  const NamedBytes file{.name = "client-1/watch.json", .bytes = watches};
+  EXPECT_EQ(told(*parse_etcd({&file, 1})), R"(p1 watch ["k/","k0",4] -> null
+p1 poll null -> [null,[["k/a",null,4]]]
+p1 poll null -> [9,[]]
+p1 poll null -> "compacted"
+)");
+  const NamedBytes cut{.name = file.name, .bytes = R"({"Request":{},"Responses":[{"Events":[]}]})"};
+  EXPECT_EQ(parse_etcd({&cut, 1}).error().message, "line 1: \"Time\" is missing, expected an integer");
 }
 
 TEST(Etcd, AtEqualTimesCallsComeBeforeReturns) {
@@ -190,21 +158,17 @@ TEST(Etcd, AtEqualTimesCallsComeBeforeReturns) {
   const std::string second = record(2, 20, 30, get("b"), got(absent, 1));
   const std::vector<NamedBytes> files = {{.name = "client-2/operations.json", .bytes = second},
                                          {.name = "client-1/operations.json", .bytes = first},
-                                         {.name = "client-1/watch.json", .bytes = "{}"}};
+                                         {.name = "client-1/other.json", .bytes = "{}"}};
   const auto parsed = parse_etcd(files);
   ASSERT_TRUE(parsed.ok()) << parsed.error().message;
-  EXPECT_EQ(told(*parsed),
-            "10 p1 invoke read \"a\" nil\n"
-            "20 p2 invoke read \"b\" nil\n"
-            "20 p1 ok read \"a\" nil\n"
-            "30 p2 ok read \"b\" nil\n");
-  EXPECT_THAT(parsed->notes, ElementsAre("1 files were skipped because they are not named operations.json"));
+  EXPECT_EQ(parsed->history.at(1).type, OpType::kInvoke);
+  EXPECT_THAT(parsed->notes, ElementsAre(HasSubstr("1 files were skipped")));
 }
 
 TEST(Etcd, LongValuesAreKnownByTheirHash) {
   const ParsedHistory parsed = parse_report(record(
       1, 10, 20, get("a"), got(R"({"KVs":[{"Key":"a","Value":{"Hash":4294967295},"ModRevision":2}]})", 2)));
-  EXPECT_EQ(parsed.history.at(1).value, Value(Value::Map{{"hash", 4'294'967'295}}));
+  EXPECT_THAT(told(parsed), HasSubstr(R"([2,[["a",{"hash":4294967295},2]]])"));
 }
 
 TEST(Etcd, NamesTheLineAndWhatWasExpected) {
@@ -221,8 +185,6 @@ TEST(Etcd, NamesTheLineAndWhatWasExpected) {
       "line 1: \"Type\" is \"watch\", expected range, txn, leaseGrant, leaseRevoke, defragment or compact");
   EXPECT_EQ(report_error(record(1, 10, 20, get("a"), "{}")),
             "line 1: \"Range\" is missing, expected an object");
-  EXPECT_EQ(report_error(record(1, 10, 20, get("a"), got(found("b", "1", 2), 2))),
-            "line 1: a get of \"a\" returned a different key");
   EXPECT_EQ(report_error(record(1, 10, 20, txn("", put_step("a", "1")), done(false, "", 2))),
             "line 1: \"Results\" is [], expected one result for each of the 1 operations");
   EXPECT_EQ(report_error(record(1, 10, 20, txn("", R"({"Type":"x"})"), "{}")),

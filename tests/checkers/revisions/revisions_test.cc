@@ -1,0 +1,128 @@
+#include "checkers/revisions/revisions.h"
+
+#include "checkers/formats/jsonl.h"
+#include "tests/checkers/fuzz_range.h"
+#include "tests/checkers/revisions/reference.h"
+#include "tests/checkers/revisions/scripted.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+
+namespace ordeal {
+namespace {
+
+using ::testing::HasSubstr;
+
+Finding check_revisions(const std::string& script) {
+  return testing::check_script(*make_revisions_checker(), script);
+}
+
+/// The anomaly, or else the verdict.
+std::string outcome_of_store(const std::string& script) {
+  const Finding finding = check_revisions(script);
+  return std::string(finding.verdict == Verdict::kInvalid ? anomaly_of(finding) : to_text(finding.verdict));
+}
+
+const std::string kThreeChanges = R"(0 put ["a",1] -> 2  0 delete "a" -> [3,1]  0 put ["a",2] -> 4 )";
+
+TEST(Revisions, AgreeWithBruteForce) {
+  const testing::FuzzRange range = testing::fuzz_range(20270105);
+  const auto checker = make_revisions_checker();
+  std::map<std::string, std::uint64_t> counts;
+  for (std::uint64_t i = 0; i < range.histories; ++i) {
+    Rng rng(range.seed + i);
+    const testing::StoreHistory made = testing::random_store_history(rng);
+    const History history = testing::to_history(made);
+    const Finding finding = checker->check(history, {});
+    ASSERT_EQ(finding.verdict, testing::has_explanation(made) ? Verdict::kValid : Verdict::kInvalid)
+        << "seed " << range.seed + i << ": " << finding.why << "\n"
+        << print_jsonl(history);
+    ++counts[finding.verdict == Verdict::kValid ? "valid" : std::string(anomaly_of(finding))];
+    if (std::ranges::count(history, OpType::kInfo, &Op::type) > 0) ++counts["with unknown outcomes"];
+  }
+  for (const auto& [name, count] : counts) fmt::print("{}: {}\n", name, count);
+  EXPECT_GT(counts["valid"], range.histories / 2);
+  EXPECT_LT(counts["valid"], range.histories * 9 / 10);
+  EXPECT_GT(counts["with unknown outcomes"], range.histories / 3);
+}
+
+TEST(Revisions, NameWhatAWatchDidWrong) {
+  const std::string watch = kThreeChanges + R"(1 watch ["",null,3] -> 4 )";
+  for (const auto& [polls, outcome] : std::map<std::string, std::string>{
+           {R"(1 poll null -> [null,[["a",null,3]]]  1 poll 4 -> [4,[["a",2,4]]])", "valid"},
+           {R"(1 poll null -> [null,[["a",2,4]]])", "watch-gap"},
+           {R"(1 poll null -> [null,[["a",1,2]]])", "watch-stray"},
+           {R"(1 poll null -> [null,[["a",null,3]]]  1 poll null -> [null,[["a",null,3]]])",
+            "watch-disorder"},
+           {R"(1 poll null -> [3,[]])", "watch-progress"},
+           {R"(1 poll 4 -> [null,[["a",null,3]]])", "watch-stalled"},
+           {R"(0 compact 3 -> 3  1 poll null -> "compacted")", "false-compaction"},
+           {R"(0 compact 4 -> ?  1 poll null -> "compacted")", "valid"}})
+    EXPECT_EQ(outcome_of_store(watch + polls), outcome) << polls;
+  EXPECT_EQ(outcome_of_store(R"(0 transaction [[],[["put","a",1],["put","b",2]],[]] -> [2,1,[null,null]]
+                                1 watch ["",null,1] -> 2  1 poll null -> [null,[["a",1,2]]])"),
+            "watch-split");
+}
+
+TEST(Revisions, ShowABrokenWatchBesideTheChangeThatItMissed) {
+  const Finding finding =
+      check_revisions(kThreeChanges + R"(1 watch ["a","b",3] -> 4  1 poll null -> [null,[["a",2,4]]])");
+  EXPECT_EQ(finding.why,
+            "a watch from revision 3 went on to revision 4 without showing the delete of \"a\" at revision 3 "
+            "(watch-gap)");
+  std::vector<std::pair<std::size_t, bool>> steps;
+  for (const WitnessStep& step : finding.witnesses.at(0).stuck)
+    steps.emplace_back(step.invoke, step.bystander);
+  EXPECT_THAT(steps, ::testing::ElementsAre(std::pair(2, true), std::pair(6, true), std::pair(8, false)));
+}
+
+TEST(Revisions, NameWhatAReplyDidWrong) {
+  for (const auto& [calls, outcome] : std::map<std::string, std::string>{
+           {R"(1 get "a" -> [2,[["a",1,2]]])", "revision-regressed"},
+           {R"(1 stale-get "a" -> [2,[["a",1,2]]])", "valid"},
+           {R"(1 stale-get "b" -> [4,[["b",7,4]]])", "revision-reused"},
+           {R"(1 get "a" -> [9,[["a",2,5]]])", "revision-reused"},
+           {R"(1 put ["a",7] -> !  1 get "a" -> [5,[["a",7,5]]])", "unexpected"},
+           {R"(1 range ["",null,0] -> [4,[]])", "wrong-reply"},
+           {R"(1 range ["",null,0] -> [9,[["a",4]]])", "valid"},
+           {R"(1 get "a" -> [null,[["a",null,3]]])", "wrong-reply"},
+           {R"(1 expire "a" -> "a"  1 get "a" -> [5,[]])", "valid"}})
+    EXPECT_EQ(outcome_of_store(kThreeChanges + calls), outcome) << calls;
+}
+
+TEST(Revisions, LetAnUnknownDeleteExplainOnlyOneAbsence) {
+  std::string script;
+  int revision = 0;
+  // Many absences with an explanation come first, so that a search through all of them would not end.
+  for (int i = 1; i <= 200; ++i, revision += 10) {
+    script += fmt::format(R"( 0 put ["a",{0}] -> {1}  {0} delete "a" -> ?  0 get "a" -> [{2},[]] )", i,
+                          revision + 1, revision + 10);
+  }
+  EXPECT_EQ(outcome_of_store(script), "valid");
+  script += fmt::format(R"(0 put ["b",1] -> {0}  999 delete "b" -> ?  0 get "b" -> [{1},[]]
+                           0 put ["b",2] -> {2}  0 get "b" -> [{3},[]])",
+                        revision + 1, revision + 2, revision + 3, revision + 4);
+  EXPECT_EQ(outcome_of_store(script), "wrong-reply");
+}
+
+TEST(Revisions, SayWhichOperationHasAWrongForm) {
+  for (const auto& [script, why] : std::map<std::string, std::string>{
+           {R"(0 put ["a",1] -> "two")", "operation 1, put: expected a revision, found \"two\""},
+           {R"(0 get 7 -> [1,[]])", "operation 0, get: expected a key, found 7"},
+           {R"(0 get "a" -> [1,[null]])",
+            "operation 1, get: expected [REVISION, [[KEY, VALUE, REVISION], ...]]"},
+           {R"(0 transaction [[],[["put","a",1],["delete","a"]],[]] -> ?)", "no key written twice"},
+           {R"(0 transaction [[],[["put","a",1]],[]] -> [2,1,[]])", "a result for each step"},
+           {R"(0 poll null -> [null,[]])", "operation 0 is a poll, but its process has opened no watch"},
+           {R"(0 append "a" -> ?)", "operation 0 is \"append\", but the model supports only put, delete"}}) {
+    const Finding finding = check_revisions(script);
+    EXPECT_EQ(finding.verdict, Verdict::kUnknown) << script;
+    EXPECT_THAT(finding.why, HasSubstr(why));
+  }
+}
+
+}  // namespace
+}  // namespace ordeal
