@@ -28,7 +28,7 @@ node:
   version: ["{{server}}", --version]
 client: [python3, client.py]
 ready_check: true
-workloads: {set: set-full}
+workloads: {set: set-full, revisions: revisions}
 plan:
   workload: {name: set, elements_per_key: 32}
   load: {concurrency: 6, rate: 60}
