@@ -29,8 +29,8 @@ class RevisionsWorkload : public Workload {
     std::uint32_t range = 100;
     std::uint32_t range_at = 50;
     std::uint32_t transaction = 150;
-    std::uint32_t watch = 75;
-    std::uint32_t compact = 23;
+    std::uint32_t watch = 90;
+    std::uint32_t compact = 8;
     std::uint32_t defragment = 2;
   };
   static constexpr std::uint32_t kWeightMax = 1'000'000;

@@ -149,7 +149,7 @@ class WatchCheck {
     const Entry& first = missed_.front()->entry;
     std::string_view anomaly = "watch-gap";
     std::string what = fmt::format("went on to revision {} without showing", last_event);
-    if (std::ranges::count(events_, first.revision, &Entry::revision) > 0) {
+    if (first.revision == last_event) {
       anomaly = "watch-split";
       what = "showed a part of a transaction without";
     } else if (first.revision > std::max(last_event, call.revision)) {

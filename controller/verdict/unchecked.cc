@@ -40,16 +40,6 @@ void add_dropped_checkers(const Plan& plan, std::vector<Unchecked>& unchecked) {
   }
 }
 
-void add_unsent_operations(const Plan& plan, std::vector<Unchecked>& unchecked) {
-  if (plan.workload.name != kRevisions || has_own_workload(plan)) return;
-  const std::vector<std::string_view> unsent = operations_left_out(plan.workload);
-  if (unsent.empty()) return;
-  unchecked.push_back(
-      {"operations-left-out",
-       fmt::format("the operations {}, because the client lacks them or the plan does not ask for them",
-                   fmt::join(unsent, ", "))});
-}
-
 /// Faults that end before the election timeout never test a failover.
 void add_unchanged_leader(const Plan& plan, const std::vector<report::LeaderInterval>& leaders,
                           Duration longest_fault, std::vector<Unchecked>& unchecked) {
@@ -132,7 +122,6 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
     add_spared_parts(info, faults, unchecked);
   }
   add_dropped_checkers(plan, unchecked);
-  add_unsent_operations(plan, unchecked);
   std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began; });
   if (faults.empty()) {
     unchecked.push_back({"no-faults", "behaviour under faults, because no fault took effect"});
@@ -194,6 +183,13 @@ std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const RealEvidenc
   std::vector<Unchecked> unchecked;
   if (fitted.workload.cas_weight != asked.workload.cas_weight)
     unchecked.push_back({"no-cas", "compare-and-set, because the client program does not support 'cas'"});
+  if (fitted.workload.name == kRevisions && !has_own_workload(fitted)) {
+    if (const auto unsent = operations_left_out(fitted.workload); !unsent.empty())
+      unchecked.push_back(
+          {"operations-left-out",
+           fmt::format("{}, because the client program lacks them, or the plan does not ask for them",
+                       fmt::join(unsent, ", "))});
+  }
   if (asked.random_faults && fitted.random_faults &&
       fitted.random_faults->targets != asked.random_faults->targets)
     unchecked.push_back(

@@ -29,10 +29,10 @@ class Connection:
         self.headers = {"Content-Type": "application/json"}
         self.http.connect()
 
-    def send(self, path: str, body: Op, seconds: float) -> http.client.HTTPResponse:
+    def send(self, path: str, body: str, seconds: float) -> http.client.HTTPResponse:
         if self.http.sock is not None:
             self.http.sock.settimeout(seconds)
-        self.http.request("POST", "/v3/" + path, json.dumps(body), self.headers)
+        self.http.request("POST", "/v3/" + path, body, self.headers)
         return self.http.getresponse()
 
 
@@ -58,7 +58,7 @@ class Client(base.Client):
             connection = Connection(op["nodes"][op["node"]], self.port, seconds_of(op))
             if self.user:
                 login = {"name": self.user, "password": self.password}
-                response = connection.send("auth/authenticate", login, seconds_of(op))
+                response = connection.send("auth/authenticate", json.dumps(login), seconds_of(op))
                 try:
                     reply = reply_in(response.status, response.read().decode())
                 except ServerError as error:
@@ -66,13 +66,16 @@ class Client(base.Client):
                 connection.headers["Authorization"] = reply["token"]
         return connection
 
+    def send(self, op: Op, connection: Connection, path: str, body: str) -> http.client.HTTPResponse:
+        url = f"http://{op['nodes'][op['node']]}:{self.port}/v3/{path}"
+        self.calls.append({"command": shlex.join(["curl", "-sS", "-m", "9", url, "-d", body])})
+        return connection.send(path, body, seconds_of(op))
+
     def ask(self, op: Op, path: str, body: Op) -> Any:
         """A connection is kept only after a whole reply."""
         host = op["nodes"][op["node"]]
         connection = self.connections.pop(host, None) or self.connect(op)
-        url = f"http://{host}:{self.port}/v3/{path}"
-        self.calls.append({"command": shlex.join(["curl", "-sS", "-m", "9", url, "-d", json.dumps(body)])})
-        response = connection.send(path, body, seconds_of(op))
+        response = self.send(op, connection, path, json.dumps(body))
         text = response.read().decode()
         self.note_reply(text)
         if response.status != http.client.UNAUTHORIZED:  # Otherwise its token has expired.

@@ -3,6 +3,8 @@ version: 1
 name: etcd
 options:
   reads: [linearizable, serializable]
+  compaction: ["on", "off"]             # in the workload `revisions`
+  progress: [periodic, requested]       # when its watches report their progress
   server: etcd
   install: apt-get install etcd-server  # shown if `server` is missing
   new_server: etcd                      # after the fault `upgrade`
@@ -19,13 +21,15 @@ node:
            --listen-client-urls, "http://{{ip}}:2379", --advertise-client-urls, "http://{{host}}:2379",
            --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
   version: ["{{server}}", --version]
-client: {like: etcd, settings: {reads: "{{reads}}"}}
+client: {like: etcd, settings: {reads: "{{reads}}", compaction: "{{compaction}}", progress: "{{progress}}"}}
 ready_check: true
-workloads: {register: linearizable, list-append: strict-serializable}
+workloads: {register: linearizable, list-append: strict-serializable, revisions: revisions, leases: leases}
 search: {options: {snapshot_count: [300]}}
 faults:
-  # A member that is removed while it runs exits, so it is stopped first.
+  # A member that is removed while it runs exits, so it is stopped first. etcd refuses a second new member
+  # until the first has started.
   replace:
+    target: one
     inject:
       - {node: stop}
       - {run: [python3, admin.py, remove, "{{host}}", "{{hosts}}"]}

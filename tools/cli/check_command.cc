@@ -282,10 +282,11 @@ void add_check_command(CLI::App& app, std::function<int()>& chosen) {
            "Write a proof of the verdict to FILE, which ordeal-verify can check. This doubles the checking "
            "time. It is available for linearizable models, repeatable-read, and snapshot-isolation and "
            "stronger levels.");
-  add_text(command, "--minimise,--minimize", "FILE", options->minimise,
-           "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
-           "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-* or "
-           "maelstrom-*.");
+  add_text(
+      command, "--minimise,--minimize", "FILE", options->minimise,
+      "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
+      "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-*, leases, revisions or "
+      "maelstrom-*.");
   add_text(command, "--report", "FILE", options->report, "Write an HTML report to FILE.");
   add_verbose_flag(command);
   command.callback([options, &chosen] { chosen = [options] { return check_command(*options); }; });

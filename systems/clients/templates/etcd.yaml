@@ -10,7 +10,7 @@ node:
            --listen-client-urls, "http://{{ip}}:2379", --advertise-client-urls, "http://{{host}}:2379",
            --listen-peer-urls, "http://{{ip}}:2380", --initial-advertise-peer-urls, "http://{{host}}:2380"]
 client: {like: etcd, port: 2379}
-workloads: [register, list-append]
+workloads: [register, list-append, revisions, leases]
 plan:
   time_limit: 30s
   client: {operation_timeout: 3s}

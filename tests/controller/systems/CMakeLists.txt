@@ -29,7 +29,7 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   set_tests_properties(systems_every_key_test PROPERTIES
                        ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 300 RUN_SERIAL TRUE)
   ordeal_add_test(NAME findings_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings.py --runs 1 --no-cures
-                                             $<TARGET_FILE:ordeal> etcd-stale-read mariadb-lost-update)
+                                             $<TARGET_FILE:ordeal> etcd-stale-read etcd-watch-drops-delete mariadb-lost-update)
   set_tests_properties(findings_test PROPERTIES LABELS integration TIMEOUT 600)
   set_tests_properties(systems_folders_test systems_upload_test systems_extending_test systems_rules_test systems_assertions_test systems_http_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 COST 1000)

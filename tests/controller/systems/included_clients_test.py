@@ -18,6 +18,11 @@ class Client(redis.Client):
         if op["value"] % 5:
             super().on_set_add(op)
 """
+SILENT = """from ordeal_clients import etcd
+class Client(etcd.Client):
+    def on_revisions_poll(self, op):
+        return [None, []]
+"""
 
 
 class TemplateTest(FolderTest):
@@ -61,6 +66,16 @@ class Short(TemplateTest):
         self.assertFalse((self.stored / "system/ordeal_clients").exists())
         for name in "forgetful.py", "ordeal_clients/redis.py", "ordeal_clients/__main__.py":
             self.assertTrue((self.top / "out/system" / name).exists(), name)
+
+    def test_a_watch_that_never_shows_a_change_is_found_after_the_load(self):
+        self.init("etcd", ("port: 2379", 'module: silent.py, settings: {compaction: "off"}'))
+        self.write("silent.py", SILENT)
+        workload = {"name": "revisions", "keys": 2, "watchers": 8, "watch": 1000}
+        load = {"concurrency": 16, "rate": 300}
+        (self.top / "plan.yaml").write_text(json.dumps({**PLAN, "workload": workload, "load": load}))
+        self.finish(self.start_run("--no-control"), 1, "Stalled watch")
+        unchecked = json.loads((self.stored / "verdict.json").read_text())["unchecked"]
+        self.assertIn("compact,", {each["code"]: each["text"] for each in unchecked}["operations-left-out"])
 
 
 class Long(TemplateTest):

@@ -103,6 +103,19 @@ TEST(OwnParts, APlanWithRolesFilesAndAModelIsPrintedAsItWasRead) {
         << event;
 }
 
+TEST(OwnParts, AFaultForOneNodeTakesSeveralOnlyInTurn) {
+  const Result<SystemDescription> system =
+      declare("workloads: [set]\nfaults: {swap: {inject: [a], target: one}}");
+  ASSERT_TRUE(system.ok()) << system.error().message;
+  Result<Plan> plan =
+      parse_plan_for("version: 1\nfaults: {events: [{at: 1s, for: 1s, fault: swap, target: [n1, n2]}]}\n",
+                     "plan.yaml", "toy");
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  EXPECT_FALSE(fit_own_faults(*system, *plan).ok());
+  plan->fault_events.at(0).rolling = seconds(2);
+  EXPECT_TRUE(fit_own_faults(*system, *plan).ok());
+}
+
 TEST(OwnParts, APlanUsesOnlyDeclaredFaultsAndTheirTargets) {
   const Result<SystemDescription> system =
       declare("workloads: [set]\nfaults: {drain: {inject: [a], target: leader}}");
