@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "checkers/micro_op.h"
+#include "checkers/read_step.h"
 
 namespace ordeal {
 namespace {
@@ -15,14 +17,14 @@ bool is_same_step(const Value& asked, const Value& answered) {
   const std::optional<MicroOp> a = as_micro_op(asked);
   const std::optional<MicroOp> b = as_micro_op(answered);
   if (!a || !b) return asked == answered;
-  return a->f == b->f && *a->key == *b->key && (a->f == "r" || *a->value == *b->value);
+  return a->f == b->f && *a->key == *b->key && (is_read_step(a->f) || *a->value == *b->value);
 }
 
 Value writes_of(const Value::List& steps) {
   Value::List writes;
   for (const Value& step : steps) {
     const std::optional<MicroOp> micro = as_micro_op(step);
-    if (!micro || micro->f == "r") continue;
+    if (!micro || is_read_step(micro->f)) continue;
     writes.emplace_back(Value::List{std::string(micro->f), *micro->key, *micro->value});
   }
   return writes;
@@ -33,7 +35,8 @@ const Value* find_unknown_step(const Value::List* steps) {
   if (steps == nullptr) return nullptr;
   const auto found = std::ranges::find_if(*steps, [](const Value& step) {
     const std::optional<MicroOp> micro = as_micro_op(step);
-    return !micro || (micro->f != "r" && micro->f != "w" && micro->f != "append");
+    constexpr std::array<std::string_view, 7> kKnown = {"r", "w", "append", "rp", "scan", "insert", "delete"};
+    return !micro || std::ranges::count(kKnown, micro->f) == 0;
   });
   return found == steps->end() ? nullptr : &*found;
 }
@@ -55,8 +58,8 @@ Status check_completion(const HistoryTable& history, const OperationRow& operati
   for (const Value* step : {find_unknown_step(asked_for), find_unknown_step(told)}) {
     if (step == nullptr || history.f_text(operation.invoke) != "txn") continue;
     return invalid_argument(
-        fmt::format("operation {} has the step {}, but a step must be [r KEY VALUE], [w KEY VALUE] or "
-                    "[append KEY ELEMENT]. Others, such as predicate reads, cannot be checked",
+        fmt::format("operation {} has the step {}, but a step must be [r KEY VALUE], [w KEY VALUE], "
+                    "[append KEY ELEMENT], or one of rp, scan, insert and delete",
                     history.number(operation.invoke), to_text(*step)));
   }
   const bool only_reads = asked_for != nullptr && told != nullptr && !asked_for->empty() &&

@@ -1,6 +1,7 @@
 #include "checkers/final_reads.h"
 
 #include "checkers/micro_op.h"
+#include "checkers/read_step.h"
 
 #include <fmt/format.h>
 
@@ -33,7 +34,9 @@ bool has_final_marks(const HistoryTable& history) {
 
 std::vector<Value> keys_touched(const Value& key, const Value& argument) {
   std::vector<Value> keys;
-  for (const MicroOp& step : transaction_steps(key, argument)) keys.push_back(*step.key);
+  for (const MicroOp& step : transaction_steps(key, argument)) {
+    if (!is_predicate_step(step.f)) keys.push_back(*step.key);
+  }
   if (keys.empty()) keys.push_back(key);
   std::sort(keys.begin(), keys.end());
   keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
@@ -42,7 +45,7 @@ std::vector<Value> keys_touched(const Value& key, const Value& argument) {
 
 std::string operation_kind(const std::string& f, const Value& key, const Value& argument) {
   const std::vector<MicroOp> steps = transaction_steps(key, argument);
-  const auto reads = [](const MicroOp& step) { return step.f == "r"; };
+  const auto reads = [](const MicroOp& step) { return is_read_step(step.f); };
   return !steps.empty() && std::ranges::all_of(steps, reads) ? "read" : f;
 }
 

@@ -4,7 +4,7 @@ include(GNUInstallDirs)
 
 # Static for C++: types of the standard library and templates cross this interface, so it holds for one compiler and one
 # version, and a shared library would promise more.
-set(parts common checker_base transactions causal consistency formats linearizability simple_checkers revision_checkers checker_driver)
+set(parts common checker_base transactions causal queries consistency formats linearizability simple_checkers revision_checkers checker_driver)
 add_library(ordeal_checkers_cxx STATIC)
 add_library(ordeal::checkers ALIAS ordeal_checkers_cxx)
 foreach(part ${parts})

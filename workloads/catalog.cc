@@ -13,6 +13,7 @@
 #include "workloads/lock.h"
 #include "workloads/long_fork.h"
 #include "workloads/mutex.h"
+#include "workloads/queries.h"
 #include "workloads/queue.h"
 #include "workloads/revisions.h"
 #include "workloads/rw_register.h"
@@ -36,6 +37,10 @@ const std::vector<WorkloadKind>& catalog() {
       IntegerKind<RwRegisterWorkload>::make(
           "rw-register", "transactions that read and write registers, checked for strict serializability",
           "txn [[r, KEY, null], [w, KEY, NUMBER], ...] -> the same list with the values read"),
+      IntegerKind<QueriesWorkload>::make_external(
+          "queries", "transactions that write rows and query them through an index, during schema changes",
+          "txn [[r, KEY, null], [rp, PREDICATE, null], [insert, KEY, NUMBER], ...] -> the same list with the "
+          "rows found; alter CHANGE"),
       IntegerKind<LongForkWorkload>::make(
           "long-fork", "single writes and multi-key reads; all reads must agree on the order of the writes",
           "txn [[w, KEY, 1]]; txn [[r, KEY, null], ...] -> the same list with the values read"),

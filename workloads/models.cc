@@ -105,6 +105,9 @@ const WorkloadModel* find_workload_model(std::string_view workload, std::string_
 
 /// The checkers of the other combinations always give up.
 bool level_fits(std::string_view workload, std::string_view level) {
+  if (workload == "queries")
+    return level.ends_with("serializable") || level.ends_with("snapshot-isolation") ||
+           is_among(level, {"read-uncommitted", "read-committed", "repeatable-read", "sequential"});
   if (workload == "list-append") return level != "pram" && level != "causal-memory";
   return level != "read-uncommitted" &&
          is_among(workload, {"register", "script", "rw-register", "long-fork", "causal-session",

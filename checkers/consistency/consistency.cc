@@ -14,6 +14,7 @@
 #include "checkers/excerpt.h"
 #include "checkers/keyed_checker.h"
 #include "checkers/linearizability/linearizable.h"
+#include "checkers/queries/queries.h"
 #include "checkers/transactions/anomaly_tally.h"
 #include "checkers/transactions/describe.h"
 #include "checkers/transactions/list_append.h"
@@ -306,7 +307,9 @@ class ConsistencyChecker final : public HistoryProver {
   [[nodiscard]] Finding check_database(const HistoryTable& history, Operations operations,
                                        const Budget& budget) const {
     Finding finding = start();
-    if (is_of_lists(history, operations)) {
+    if (queries::is_of_queries(history, operations)) {
+      check_rows(history, operations, budget, finding);
+    } else if (is_of_lists(history, operations)) {
       check_lists(history, operations, budget, finding);
     } else {
       check_registers(history, operations, budget, finding);
@@ -327,6 +330,45 @@ class ConsistencyChecker final : public HistoryProver {
     if (!found) return parts;
     for (const std::uint32_t invoke : *found) parts.push_back({.invoke = invoke, .write_only = false});
     return parts;
+  }
+
+  void check_rows(const HistoryTable& history, Operations operations, const Budget& budget,
+                  Finding& finding) const {
+    if (!level_.isolation || level_.monotonic_view) {
+      finding.why =
+          "this level cannot be checked on a history of queries. Check read-uncommitted, read-committed, "
+          "repeatable-read, snapshot-isolation, serializable or a stronger level";
+      return;
+    }
+    if (!initial_.is_nil()) {
+      finding.why = "rows take no initial value. Name the level alone, and begin the history with an init";
+      return;
+    }
+    const auto [isolation, order] = *level_.isolation;
+    const Result<queries::QueryHistory> rows = queries::read_query_history(history, operations);
+    const Result<queries::QueryFinding> found =
+        rows.ok() ? queries::check_queries(*rows, {isolation, order, level_.allows_phantoms}, budget)
+                  : rows.error();
+    if (!found.ok()) {
+      finding.why = found.error().message;
+      return;
+    }
+    const RecordedOperations recorded(history, operations);
+    const auto position = [&](std::uint32_t t) { return rows->transactions[t].operation.invoke; };
+    IsolationFinding forbidden;
+    forbidden.anomalies = found->anomalies;
+    tell_isolation(*level_.isolation, forbidden, rows->transactions.size(), finding,
+                   {.position = position,
+                    .name = [&](std::uint32_t t) { return recorded.name(position(t)); },
+                    .key = [&](std::uint32_t key) { return found->keys[key]; },
+                    .text = [&](std::uint32_t t) { return recorded.text(position(t)); }});
+    recorded.complete(finding);
+    finding.verdict = found->verdict;
+    if (finding.verdict == Verdict::kUnknown)
+      finding.why =
+          "found no anomaly that this level forbids, but the search reached its limit. Record each row's "
+          "list "
+          "of values, or query fewer rows at a time";
   }
 
   void check_lists(const HistoryTable& history, Operations operations, const Budget& budget,

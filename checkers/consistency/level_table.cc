@@ -57,12 +57,13 @@ std::vector<Level> make_ordered_levels() {
       {{"strong-snapshot-isolation", "snapshot isolation that respects real-time order"},
        {},
        {{I::kSnapshotIsolation, S::kRealtime}}},
-      // Adya's PL-2.99 differs from PL-3 only in predicate reads, which these histories do not have.
-      {{"repeatable-read",
-        "read committed, and no cycle with an anti-dependency on an item (G2-item); Adya's PL-2.99. Without "
-        "predicate reads, it allows the same histories as serializable"},
-       {},
-       {{I::kSerializable, S::kNone}}},
+      {.info =
+           {"repeatable-read",
+            "read committed, and no cycle with an anti-dependency on an item (G2-item); Adya's PL-2.99. It "
+            "differs from serializable only in allowing phantoms and cycles through a predicate"},
+       .registers = {},
+       .isolation = {{I::kSerializable, S::kNone}},
+       .allows_phantoms = true},
       {{"serializable", "transactions appear to run one at a time, in some order"},
        {},
        {{I::kSerializable, S::kNone}}},

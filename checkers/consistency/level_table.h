@@ -30,6 +30,7 @@ struct Level {
   std::optional<ClaimsOf> versions = ClaimsOf::kEveryWrite;
   std::optional<ListLevel> lists = {};  ///< for lists, if they are not judged by their isolation
   bool monotonic_view = false;          ///< beyond its isolation, it forbids a non-monotonic view
+  bool allows_phantoms = false;         ///< Its isolation does not extend to predicates.
 };
 
 [[nodiscard]] const std::vector<Level>& levels();

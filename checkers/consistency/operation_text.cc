@@ -1,6 +1,7 @@
 #include "checkers/consistency/operation_text.h"
 
 #include "checkers/micro_op.h"
+#include "checkers/queries/query_step.h"
 
 #include <fmt/format.h>
 
@@ -42,6 +43,7 @@ std::string describe_operation(const HistoryTable& history, const OperationRow& 
   const std::uint32_t told = succeeded ? operation.complete : operation.invoke;
   const Value value = history.pool().value(history.value(told));
   std::string text = describe_time(history, operation);
+  if (const auto words = queries::transaction_words(value, succeeded)) return text + ": " + *words;
   const Value::List* list = value.as_list();
   std::size_t count = 0;
   for (const Value& each : list == nullptr ? Value::List() : *list) {

@@ -19,6 +19,8 @@
 #include "checkers/formats/json_text.h"
 #include "checkers/keyed_checker.h"
 #include "checkers/minimise.h"
+#include "checkers/queries/query_excerpt.h"
+#include "checkers/queries/query_history.h"
 #include "checkers/simple/leave_out.h"
 #include "checkers/transactions/table_history.h"
 #include "common/check.h"
@@ -145,6 +147,10 @@ Status check_fitness(const CheckReport& report, const CheckOptions& options) {
     return Error{ErrorCode::kUnsupported,
                  "certificates are not available for formats that hold only transactions, without "
                  "invocations and completions"};
+  if (options.prove && queries::is_of_queries(report.history, report.history.operations()))
+    return Error{ErrorCode::kUnsupported,
+                 "certificates are not available for histories of queries, because ordeal-verify knows no "
+                 "predicates"};
   return check_extras(report.model, options);
 }
 
@@ -450,6 +456,8 @@ Result<History> minimise_by(const CheckReport& report, const HistoryTable& check
     return minimise_key(history, *keyed, finding, clock.budget());
   if (dynamic_cast<const HistoryProver*>(&checker) == nullptr)
     return leave_out(history, checker, finding, clock.budget());
+  if (queries::is_of_queries(history, history.operations()))
+    return queries::minimise_queries(history, checker, finding, clock.budget()).value_or(History());
   return minimise_level(history, checker, finding, clock.budget()).value_or(History());
 }
 

@@ -85,6 +85,15 @@ class OpPrinter {
   std::optional<Error> problem_;
 };
 
+/// Whether a transaction has a step that only the workload queries records.
+bool has_row_lists(const Value& value) {
+  return value.as_list() != nullptr && std::ranges::any_of(*value.as_list(), [](const Value& step) {
+           const std::optional<MicroOp> micro = as_micro_op(step);
+           return micro &&
+                  (micro->f == "scan" || (micro->version != nullptr && micro->version->as_list() != nullptr));
+         });
+}
+
 /// The same transaction with Elle's words. Nothing when it is none.
 std::optional<Value> micro_ops(const Value& value) {
   const Value::List* list = value.as_list();
@@ -162,6 +171,9 @@ class EllePrinter {
       copy.error.clear();
       copy.extra.erase("seen");
     }
+    if (has_row_lists(op.value))
+      return about_op(op,
+                      "Elle knows neither table scans nor a row's list of values. Convert to edn instead");
     std::optional<Value> value = register_micro_ops(copy);
     if (!value) value = op.key.is_nil() ? micro_ops(op.value) : std::nullopt;
     if (!value)

@@ -141,6 +141,8 @@ void ProgramClient::send(Now now, ClientOutput& output) {
   }
   line["node"] = node_name(node);
   line["workload"] = options_.workload;
+  // A predicate has no key that could carry the prefix.
+  if (options_.workload == "queries" && !options_.verbatim) line["key_prefix"] = options_.key_prefix;
   line["timeout_ms"] = std::max<std::int64_t>(1, timeout.ms());
   for (const auto& [name, member] : op.extra) line.emplace(name, member);
   output.sends.push_back(

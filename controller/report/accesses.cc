@@ -1,6 +1,8 @@
 #include "controller/report/accesses.h"
 
 #include "checkers/micro_op.h"
+#include "checkers/queries/query_step.h"
+#include "common/byte_text.h"
 #include "controller/timeline/wording.h"
 
 #include <fmt/format.h>
@@ -35,6 +37,7 @@ Access make_access(Access::Kind kind, const Value& key, const Value& value, bool
   const std::string name = value_words(key);
   switch (kind) {
     case Access::Kind::kRead:
+    case Access::Kind::kQuery:
       access.text = fmt::format("read {}", name) + (answered ? " → " + read_words(value) : "");
       break;
     case Access::Kind::kWrite:
@@ -45,6 +48,19 @@ Access make_access(Access::Kind kind, const Value& key, const Value& value, bool
       break;
   }
   return access;
+}
+
+std::vector<Access> accesses_of_rows(const Value::List& steps, bool answered) {
+  std::vector<Access> accesses;
+  for (const Value& each : steps) {
+    const std::optional<queries::Step> step = queries::as_step(each);
+    if (!step) return {};
+    const Access::Kind kind = is_write(step->kind)        ? Access::Kind::kWrite
+                              : has_predicate(step->kind) ? Access::Kind::kQuery
+                                                          : Access::Kind::kRead;
+    accesses.push_back({kind, *step->subject, *step->value, printable(step_words(*step, answered))});
+  }
+  return accesses;
 }
 
 }  // namespace
@@ -61,6 +77,7 @@ std::vector<Access> accesses_of(const Op& invoke, const Op* complete) {
   std::vector<Access> accesses;
   const Value::List* parts = value.as_list();
   if (parts == nullptr) return {};
+  if (queries::has_query_step(value)) return accesses_of_rows(*parts, answered);
   for (const Value& part : *parts) {
     const std::optional<MicroOp> micro = as_micro_op(part);
     const std::optional<Access::Kind> kind = micro ? kind_of(micro->f) : std::nullopt;

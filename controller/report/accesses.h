@@ -10,13 +10,13 @@
 namespace ordeal::report {
 
 struct Access {
-  enum class Kind : std::uint8_t { kRead, kWrite, kAppend };
+  enum class Kind : std::uint8_t { kRead, kQuery, kWrite, kAppend };
   Kind kind = Kind::kRead;
-  Value key;
+  Value key;         ///< of a query, its predicate
   Value value;       ///< of a read what it returned; nil when nobody knows
   std::string text;  ///< "read x → 3", "write x = 3", "append 3 to x"
 
-  [[nodiscard]] bool writes() const { return kind != Kind::kRead; }
+  [[nodiscard]] bool writes() const { return kind >= Kind::kWrite; }
 };
 
 /// Empty when the operation is neither a transaction nor a read or write. `complete` may be null; what was

@@ -1,6 +1,8 @@
 #include "controller/report/sides.h"
 
 #include "checkers/final_reads.h"
+#include "checkers/micro_op.h"
+#include "checkers/read_step.h"
 #include "controller/report/encode.h"
 #include "controller/timeline/events.h"
 #include "controller/timeline/faults.h"
@@ -39,8 +41,8 @@ bool is_plain_write(const Op& op) {
   if (op.f == "write" || op.f == "add" || op.f == "enqueue") return true;
   const Value::List* steps = op.value.as_list();
   return op.f == "txn" && steps != nullptr && std::ranges::any_of(*steps, [](const Value& step) {
-           const Value::List* parts = step.as_list();
-           return parts != nullptr && !parts->empty() && parts->front() != Value("r");
+           const std::optional<MicroOp> micro = as_micro_op(step);
+           return !micro || !is_read_step(micro->f);
          });
 }
 

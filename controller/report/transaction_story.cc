@@ -1,5 +1,6 @@
 #include "controller/report/transaction_story.h"
 
+#include "checkers/queries/query_step.h"
 #include "controller/report/accesses.h"
 #include "controller/report/headline/subject.h"
 #include "controller/timeline/events.h"
@@ -22,6 +23,13 @@ constexpr std::size_t kLineCharactersMax = 40;
 bool contains(const Value& list, const Value& element) {
   const Value::List* elements = list.as_list();
   return elements != nullptr && std::find(elements->begin(), elements->end(), element) != elements->end();
+}
+
+/// Whether it reads or writes the key. A query does if it returned that row.
+bool touches(const Access& access, const Value& key) {
+  if (access.kind != Access::Kind::kQuery) return access.key == key || queries::row_key(access.key) == key;
+  const auto rows = queries::as_rows(access.value);
+  return rows && std::ranges::any_of(*rows, [&](const auto& row) { return row.first == key; });
 }
 
 /// Whether each leads to where the next begins, and the last to the first.
@@ -126,10 +134,10 @@ class StoryTeller {
   }
 
   static Wanted reads(const Value& key) {
-    return [&key](const Access& access) { return !access.writes() && access.key == key; };
+    return [&key](const Access& access) { return !access.writes() && touches(access, key); };
   }
   static Wanted writes(const Value& key) {
-    return [&key](const Access& access) { return access.writes() && access.key == key; };
+    return [&key](const Access& access) { return access.writes() && touches(access, key); };
   }
   /// What a read of the key shows to have been written.
   static Wanted writes_seen_by(const Value& key, const Access* read) {
@@ -144,6 +152,8 @@ class StoryTeller {
   }
 
   std::string text_of(const WitnessEdge& edge, std::size_t from, std::size_t to) {
+    if (const auto predicate = queries::predicate_of_key(edge.key))
+      return omission(edge, *predicate, from, to);
     switch (edge.reason) {
       case OrderReason::kWriteWrite:
         return write_write(edge.key, from, to);
@@ -160,6 +170,22 @@ class StoryTeller {
         return observed(edge, from, to);
     }
     return {};
+  }
+
+  /// A query did not return a row, because it ran before one write of the row or after another.
+  std::string omission(const WitnessEdge& edge, const queries::Predicate& predicate, std::size_t from,
+                       std::size_t to) {
+    const bool missed = edge.reason == OrderReason::kReadWrite;
+    const auto [reader, writer] = missed ? std::pair(from, to) : std::pair(to, from);
+    const Value& row = queries::row_of_key(edge.key);
+    mark(reader, [&](const Access& access) {
+      return access.kind == Access::Kind::kQuery && queries::as_predicate(access.key) == predicate &&
+             !touches(access, row);
+    });
+    const Access* write = mark(writer, writes(row), true);
+    return fmt::format("{}'s query for {} {} {} {}", name(reader), to_text(predicate),
+                       missed ? "did not see" : "saw", name(writer),
+                       write == nullptr ? "write " + value_words(row) : write->text);
   }
 
   std::string write_write(const Value& key, std::size_t from, std::size_t to) {
@@ -205,7 +231,9 @@ class StoryTeller {
     for (std::size_t t = 0; t < accesses_.size(); ++t) {
       for (std::size_t i = 0; i < accesses_[t].size(); ++i) {
         StoryLine& line = story_.transactions[t].lines[i];
-        line.guilty = !witness_.key.is_nil() && accesses_[t][i].key == witness_.key;
+        const Access& access = accesses_[t][i];
+        line.guilty =
+            !witness_.key.is_nil() && (access.kind == Access::Kind::kQuery || touches(access, witness_.key));
       }
     }
   }

@@ -53,6 +53,19 @@ constexpr std::array kRows = {
     Row{"g2-item", {"write skew", "two transactions each read a value that the other one then changed"}},
     Row{"g2-item-realtime", {kAnomaly, kNoRealTimeOrder}},
     Row{"g2-item-process", {kAnomaly, kNoSessionOrder}},
+    Row{"g2",
+        {"predicate write skew",
+         "a query missed the write of a transaction that in turn missed one of its writes"}},
+    Row{"g2-realtime", {kAnomaly, kNoRealTimeOrder}},
+    Row{"g2-process", {kAnomaly, kNoSessionOrder}},
+    Row{"phantom-read",
+        {"phantom read",
+         "a transaction found a row in one read, but a query of the same transaction omitted it"}},
+    Row{"index-mismatch",
+        {"index mismatch", "an index and its table disagree about a row that nobody was writing"}},
+    Row{"wrong-match", {"wrong query result", "a query returned a row that does not match its predicate"}},
+    Row{"missing-row", {"wrong query result", "a read omitted a row that has always matched"}},
+    Row{"duplicate-row", {"wrong query result", "a query returned a row twice"}},
     Row{"g-nonadjacent", {kAnomaly, kNoOrder}},
     Row{"g-nonadjacent-realtime", {kAnomaly, kNoRealTimeOrder}},
     Row{"g-nonadjacent-process", {kAnomaly, kNoSessionOrder}},
@@ -152,7 +165,7 @@ NamedKind named_kind(std::string_view name, std::size_t dependencies) {
   if (row == nullptr) return {};
   if (dependencies <= 2) return row->what;
   // These tales are of two transactions. A longer cycle shows less.
-  if (name == "g2-item") return {kAnomaly, kNoOrder};
+  if (name == "g2-item" || name == "g2") return {kAnomaly, kNoOrder};
   if (name == "g-single-realtime")
     return {row->what.kind, "a transaction missed a write that real-time order puts before it"};
   if (name == "g-single-process")

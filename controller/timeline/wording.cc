@@ -1,6 +1,7 @@
 #include "controller/timeline/wording.h"
 
 #include "checkers/micro_op.h"
+#include "checkers/queries/query_step.h"
 
 #include <fmt/format.h>
 
@@ -28,7 +29,8 @@ std::string argument_words(const Op& invoke) {
 }
 
 /// "append 1 to x, read y → [1 2]". None: the value is not a list of such steps.
-std::optional<std::string> transaction_words(const Value& steps) {
+std::optional<std::string> transaction_words(const Value& steps, bool is_answered) {
+  if (const auto words = queries::transaction_words(steps, is_answered)) return printable(*words);
   if (steps.as_list() == nullptr || steps.as_list()->empty()) return std::nullopt;
   std::string words;
   for (const Value& step : *steps.as_list()) {
@@ -65,7 +67,8 @@ std::string operation_words(const Op& invoke, const Op* complete) {
   if (invoke.process == kNemesisProcess) return printable(invoke.f);
   const bool is_answered = complete != nullptr && complete->type == OpType::kOk;
   const std::optional<std::string> steps =
-      invoke.f == "txn" ? transaction_words(is_answered ? complete->value : invoke.value) : std::nullopt;
+      invoke.f == "txn" ? transaction_words(is_answered ? complete->value : invoke.value, is_answered)
+                        : std::nullopt;
   if (steps && is_answered) return "txn: " + clip(*steps, 3 * kValueCharactersMax);
   std::string words =
       steps ? "txn: " + clip(*steps, kValueCharactersMax) : printable(invoke.f) + argument_words(invoke);

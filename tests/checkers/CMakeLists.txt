@@ -35,6 +35,11 @@ ordeal_test(list_levels_test
   DEPS ordeal::consistency
   TIMEOUT ${twins_timeout} PLAIN)
 
+ordeal_test(queries_test
+  SOURCES queries/queries_test.cc queries/random_queries.cc queries/reference.cc queries/reference_test.cc
+  DEPS ordeal::consistency ordeal::formats ordeal::queries
+  TIMEOUT ${twins_timeout} PLAIN)
+
 ordeal_test(list_append_test
   SOURCES transactions/list_append_test.cc transactions/list_transactions.cc
   DEPS ordeal::formats ordeal::transactions

@@ -2,6 +2,8 @@
 // The write that a violation is about. A read often shows the damage long after it was done.
 
 #include "checkers/history_table.h"
+#include "checkers/micro_op.h"
+#include "checkers/read_step.h"
 #include "controller/store/run_info.h"
 
 #include <optional>
@@ -13,7 +15,8 @@ namespace ordeal::report {
 [[nodiscard]] inline std::optional<std::size_t> deciding_write(const HistoryTable& history,
                                                                const Headline& headline) {
   const auto is_read = [](const Value& step) {
-    return step.as_list() != nullptr && !step.as_list()->empty() && step.as_list()->front() == Value("r");
+    const std::optional<MicroOp> micro = as_micro_op(step);
+    return micro && is_read_step(micro->f);
   };
   std::optional<std::size_t> write;
   for (const std::size_t invoke : headline.operations) {

@@ -1,6 +1,7 @@
 #include "controller/report/headline/headline.h"
 
 #include "checkers/detail_members.h"
+#include "checkers/queries/query_step.h"
 #include "common/text_parts.h"
 #include "controller/report/headline/lock_tale.h"
 #include "controller/report/headline/loss_tale.h"
@@ -40,7 +41,7 @@ std::string keys_of(const Witness& witness) {
   if (!witness.key.is_nil()) return value_words(witness.key);
   std::set<std::string> keys;
   for (const WitnessEdge& edge : witness.edges) {
-    if (!edge.key.is_nil()) keys.insert(value_words(edge.key));
+    if (!edge.key.is_nil()) keys.insert(value_words(queries::row_of_key(edge.key)));
   }
   return keys.size() > kKeysMax ? "" : join_words({keys.begin(), keys.end()});
 }

@@ -52,14 +52,16 @@ void AcknowledgedWrites::add(const Op& event) {
   open_[event.process] = event;
   for (const auto& [f, key, value] : key_accesses(event)) {
     if (f == "w") ++keys_[key].attempts[value];
-    if (f != "r" && f != "w" && f != "append") keys_[key].is_opaque = true;
+    if (f != "r" && f != "w" && f != "append" && f != "insert") keys_[key].is_opaque = true;
   }
 }
 
 void AcknowledgedWrites::acknowledge(const Op& invoke, const Op& completion) {
   std::map<Value, Value> seen;  // what this operation has read or written
   for (const auto& [f, name, value] : key_accesses(completion.f == "txn" ? completion : invoke)) {
-    if (f == "append") keys_[name].appended.try_emplace(value, Write{value, invoke.index, completion.index});
+    // A row that was inserted keeps the list of its values.
+    if (f == "append" || f == "insert" || (f == "w" && !keys_[name].appended.empty()))
+      keys_[name].appended.try_emplace(value, Write{value, invoke.index, completion.index});
     if (f == "w") {
       Key& key = keys_[name];
       const Write write{value, invoke.index, completion.index};

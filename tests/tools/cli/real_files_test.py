@@ -63,7 +63,7 @@ class Histories(Case):
     def test_a_predicate_read_is_named(self):
         self.check(edn(("txn", "[[:w 1 5]]", "[[:w 1 5]]"),
                        ("txn", "[[:rp :odd nil]]", "[[:rp :odd {1 5}]]")),
-                   "--model", "serializable", code=2, says="predicate reads")
+                   "--model", "serializable", code=2, says="one of the predicates")
 
     def test_words_of_other_languages_are_named(self):
         for word, right in (("nil", "null"), ("None", "null"), ("True", "true"), ("'a'", "double quotes")):
