@@ -100,7 +100,8 @@ bool is_query_step(std::string_view name) {
 }
 
 bool has_query_step(const Value& transaction) {
-  return transaction.as_list() != nullptr && std::ranges::any_of(*transaction.as_list(), [](const Value& step) {
+  return transaction.as_list() != nullptr &&
+         std::ranges::any_of(*transaction.as_list(), [](const Value& step) {
            return as_step(step) && is_query_step(word_of(step.as_list()->front()));
          });
 }

@@ -85,6 +85,7 @@ TEST(Queries, AnIndexIsComparedWithItsTableAtRest) {
   };
   EXPECT_EQ(final_read("[[:scan :true {3 7}] [:rp :true {}] [:scan :true {3 7}]]"), "index-mismatch");
   EXPECT_EQ(final_read("[[:rp :true {3 7}] [:scan :true {}] [:rp :true {3 7}]]"), "index-mismatch");
+  EXPECT_EQ(final_read("[[:scan :true {3 7}] [:rp :true {}] [:scan :true {}]]"), "valid");
   EXPECT_EQ(final_read("[[:scan :true {}] [:rp :true {}] [:scan :true {3 7}] [:rp :true {3 7}]]"), "valid");
 }
 

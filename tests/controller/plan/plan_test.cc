@@ -303,8 +303,8 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{
             "version: 1\nworkload: {name: haystack}",
             "plan.yaml:2: workload.name is 'haystack'; allowed: register, script, list-append, rw-register, "
-            "long-fork, bank, set, counter, queue, unique-ids, causal-register, crdt-register, crdt-set, "
-            "crdt-counter, crdt-map, causal-session, lock, mutex, revisions, leases, kafka"},
+            "queries, long-fork, bank, set, counter, queue, unique-ids, causal-register, crdt-register, "
+            "crdt-set, crdt-counter, crdt-map, causal-session, lock, mutex, revisions, leases, kafka"},
         Refused{"version: 1\nfaults:\n  events:\n    - {at: 1s, for: 1s, fault: kill}\n    - {at: 1s, for: "
                 "1s, fault: quake}",
                 "plan.yaml:5: faults.events[1] is invalid: unknown fault 'quake'; allowed: partition, kill, "
