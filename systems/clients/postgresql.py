@@ -13,6 +13,15 @@ from .base import Config, Op, Refused, ServerError, seconds_of
 
 UPSERT = "insert into {0} as old_row values (%s, %s) on conflict (k) do update set v = {1}"
 
+# Every later statement waits behind one that waits for the table's lock.
+BRIEFLY = "set local lock_timeout = 1000; "
+DROP_INDEX = BRIEFLY + "drop index if exists ordeal_rows_{0}"
+CREATE_INDEX = "create index concurrently ordeal_rows_{0} on ordeal_rows (v)"
+BY_INDEX = ("set local enable_seqscan = off; "
+            "select k, writes from ordeal_rows where v between %s and %s and concat(run, '') = %s")
+# An index cannot be built concurrently inside a transaction.
+AUTOCOMMIT = "autocommit"
+
 
 class Client(sql.Client):
     PORT = 5432
@@ -30,6 +39,11 @@ class Client(sql.Client):
     ADD = UPSERT.format("ordeal_numbers", "old_row.v + excluded.v")
     LOCK = UPSERT.format("ordeal_numbers", "old_row.v")
     APPEND = UPSERT.format("ordeal_lists", "old_row.v || ',' || excluded.v")
+    # A build that failed leaves an invalid index behind, so each build begins with a drop.
+    SCHEMA_CHANGES = {"add-column": (BRIEFLY + sql.ADD_COLUMN,), "drop-column": (BRIEFLY + sql.DROP_COLUMN,),
+                      **{f"create-index-{n}": (DROP_INDEX.format(n), CREATE_INDEX.format(n)) for n in (1, 2)},
+                      **{f"drop-index-{n}": (DROP_INDEX.format(n),) for n in (1, 2)}}
+    ALREADY_MADE_ERRORS = ("42701", "42703")
 
     def __init__(self, config: Config) -> None:
         super().__init__(config)
@@ -54,18 +68,29 @@ class Client(sql.Client):
     def nodes_for(self, op: Op) -> list[str]:
         return list(op["nodes"]) if self.is_streaming and op["f"] != "status" else [op["node"]]
 
+    def isolation_for(self, op: Op) -> str:
+        return AUTOCOMMIT if op["f"] == "alter" else super().isolation_for(op)
+
+    def select_range(self, run: sql.Run, by_index: bool, *values: object) -> list[tuple]:
+        return run(BY_INDEX if by_index else "set local enable_seqscan = on; " + sql.SCAN, *values)
+
     def connect(self, op: Op, hosts: tuple[str, ...], isolation: str) -> Any:
         connection = psycopg2.connect(
             host=",".join(random.sample(hosts, len(hosts))), port=self.port, user=self.user,
             password=self.password or None, dbname=self.database,
             target_session_attrs="read-write" if len(hosts) > 1 else "any")
-        connection.isolation_level = isolation
+        if isolation == AUTOCOMMIT:
+            connection.autocommit = True
+        else:
+            connection.isolation_level = isolation
         return connection
 
     def translated(self, error: Exception) -> Exception:
         return ServerError(error.pgcode, str(error)) if isinstance(error, psycopg2.Error) else error
 
     def commit(self, op: Op, connection: Any) -> None:
+        if connection.autocommit:
+            return
         statements = [f"set transaction isolation level {self.isolation_for(op)}",
                       *(call["request"] for call in self.calls if "command" not in call)]
         psql = ["psql", "-h", connection.info.host, "-p", str(self.port), "-U", self.user, "-d",

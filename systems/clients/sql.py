@@ -11,6 +11,19 @@ from .base import Op, Refused, ServerError
 OPENING_BALANCE = 100
 # Takes a statement and its parameters, and returns its rows.
 Run = Callable[..., list[tuple]]
+# The workload queries. `run` keeps the rows of each run apart. It comes second in the primary key, so that
+# only the indexes on v can serve a query.
+ROWS_TABLE = ("create table if not exists ordeal_rows "
+              "(k varchar(64), run varchar(64), v bigint, writes text, primary key (k, run))")
+ONE_ROW = " where k = %s and run = %s"
+# No index can serve these expressions.
+SCAN = "select k, writes from ordeal_rows where v + 0 between %s and %s and concat(run, '') = %s"
+ADD_COLUMN = "alter table ordeal_rows add column extra int not null default 7"
+DROP_COLUMN = "alter table ordeal_rows drop column extra"
+
+
+def numbers(text: str) -> list[int]:
+    return [int(word) for word in text.split(",")]
 
 
 class Client(base.Client):
@@ -21,6 +34,9 @@ class Client(base.Client):
     PUT = ADD = APPEND = LOCK = ""
     # The database says these to a write on a replica.
     READ_ONLY_ERRORS: tuple[str, ...] = ()
+    # The statements of each schema change, and the errors that say that it is already made.
+    SCHEMA_CHANGES: dict[str, tuple[str, ...]] = {}
+    ALREADY_MADE_ERRORS: tuple[str, ...] = ()
 
     def connect(self, op: Op, hosts: tuple[str, ...], isolation: str) -> Any:
         """Returns a connection of Python's DB-API to one of the hosts."""
@@ -28,6 +44,10 @@ class Client(base.Client):
 
     def translated(self, error: Exception) -> Exception:
         """An error of the driver becomes a ServerError."""
+        raise NotImplementedError
+
+    def select_range(self, run: Run, by_index: bool, *values: object) -> list[tuple]:
+        """Returns the same as SCAN with these values. If `by_index`, it must use an index on v."""
         raise NotImplementedError
 
     def commit(self, op: Op, connection: Any) -> None:
@@ -95,7 +115,7 @@ class Client(base.Client):
 
     def elements(self, run: Run, key: str) -> list[int]:
         rows = run("select v from ordeal_lists where k = %s", key)
-        return [int(word) for word in rows[0][0].split(",")] if rows else []
+        return numbers(rows[0][0]) if rows else []
 
     def balance(self, run: Run, op: Op, account: int, for_update: bool = False) -> int:
         held = self.number(run, f"{op['key']}-{account}", for_update)
@@ -105,6 +125,12 @@ class Client(base.Client):
         for statement in self.TABLES:
             with self.transaction(op) as run:
                 run(statement)
+
+    def on_queries_setup(self, op: Op) -> None:
+        self.on_setup(op)
+        with self.transaction(op) as run:
+            run(ROWS_TABLE)
+        self.on_queries_alter({**op, "f": "alter", "value": "create-index-1"})
 
     def on_status(self, op: Op) -> Optional[int]:
         with self.transaction(op) as run:
@@ -155,6 +181,57 @@ class Client(base.Client):
                     raise Refused("unsupported")
                 done.append([f, key, value])
         return done
+
+    def row_values(self, run: Run, row: tuple[str, str], for_update: bool = False) -> Optional[list[int]]:
+        found = run("select writes from ordeal_rows" + ONE_ROW + " for update" * for_update, *row)
+        return numbers(found[0][0]) if found else None
+
+    def write_row(self, run: Run, f: str, row: tuple[str, str], value: Optional[int]) -> list[int]:
+        """Returns the values that the row had before."""
+        if f == "insert":
+            run("insert into ordeal_rows (k, run, v, writes) values (%s, %s, %s, %s)",
+                *row, value, str(value))
+            return []
+        earlier = self.row_values(run, row, for_update=True)
+        if earlier is None:
+            raise Refused("mismatch")
+        if f == "delete":
+            run("delete from ordeal_rows" + ONE_ROW, *row)
+        else:
+            run("update ordeal_rows set v = %s, writes = concat(writes, %s)" + ONE_ROW,
+                value, f",{value}", *row)
+        return earlier
+
+    def row_step(self, run: Run, prefix: str, f: str, subject: Any, value: Optional[int]) -> list:
+        self.think()
+        if f == "r":
+            return [f, subject, self.row_values(run, (str(subject), prefix))]
+        if f in ("insert", "w", "delete"):
+            return [f, subject, value, self.write_row(run, f, (str(subject), prefix), value)]
+        if f not in ("rp", "scan") or subject[0] != "between":
+            raise Refused("unsupported")
+        found = self.select_range(run, f == "rp", subject[1], subject[2], prefix)
+        return [f, subject, [[int(key), numbers(writes)] for key, writes in found]]
+
+    def on_queries_txn(self, op: Op) -> list:
+        with self.transaction(op) as run:
+            return [self.row_step(run, op.get("key_prefix", ""), *step) for step in op["value"]]
+
+    def on_queries_alter(self, op: Op) -> str:
+        if op["value"] not in self.SCHEMA_CHANGES:
+            raise Refused("unsupported")
+        try:
+            with self.transaction(op) as run:
+                for statement in self.SCHEMA_CHANGES[op["value"]]:
+                    run(statement)
+        except Refused as error:
+            cause = error.__cause__
+            if not self.calls:
+                raise
+            if not (isinstance(cause, ServerError) and cause.is_among(self.ALREADY_MADE_ERRORS)):
+                # A schema change needs no COMMIT, so it may still take effect.
+                raise RuntimeError(str(error)) from cause
+        return op["value"]
 
     def on_set_add(self, op: Op) -> None:
         with self.transaction(op) as run:

@@ -51,7 +51,8 @@ client:
   module: wsrep.py
   settings: {isolation: "{{isolation}}", think_ms: "{{think_ms}}", for_update: "{{for_update}}"}
 ready_check: true
-workloads: {list-append: strong-snapshot-isolation, bank: bank, set: set-full}
+# MariaDB's repeatable read is known to give non-monotonic views, so queries are checked as read committed.
+workloads: {list-append: strong-snapshot-isolation, queries: read-committed, bank: bank, set: set-full}
 plan:
   workload: {name: list-append}
   time_limit: 60s

@@ -3,7 +3,7 @@ version: 1
 name: mariadb
 nodes: 1
 options:
-  isolation: [serializable, repeatable read, read committed]
+  isolation: [serializable, repeatable read, read committed, read uncommitted]
   snapshot: ["OFF", "ON"]          # innodb_snapshot_isolation, which is ON by default from 11.6.2
   binlog: [skip-log-bin, log-bin]  # without it, a kill can undo a commit that others have read
   think_ms: 5                      # the longest pause between two statements of a transaction
@@ -35,7 +35,7 @@ client:
   python: /usr/bin/python3
   module: one_server.py
   settings: {isolation: "{{isolation}}", think_ms: "{{think_ms}}"}
-workloads: {list-append: serializable, bank: bank, set: set-full-linearizable}
+workloads: {list-append: serializable, queries: serializable, bank: bank, set: set-full-linearizable}
 plan:
   workload: {name: list-append}
   time_limit: 30s

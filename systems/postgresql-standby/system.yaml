@@ -4,7 +4,7 @@ version: 1
 name: postgresql-standby
 nodes: 2
 options:
-  isolation: [serializable, repeatable read]      # A standby cannot run serializable transactions.
+  isolation: [serializable, repeatable read, read committed]  # A standby cannot run serializable transactions.
   reads: [primary, nearest]
   synchronous_standbys: ["", "*"]                 # With *, a commit waits for one standby.
   think_ms: 0                                     # the longest pause between two statements of a transaction
@@ -32,7 +32,7 @@ client:
   module: nearest_reads.py
   settings: {replication: streaming, isolation: "{{isolation}}", reads: "{{reads}}", think_ms: "{{think_ms}}"}
 ready_check: true
-workloads: {list-append: serializable, long-fork: snapshot-isolation}
+workloads: {list-append: serializable, queries: serializable, long-fork: snapshot-isolation}
 plan:
   workload: {name: list-append}
   time_limit: 30s

@@ -72,7 +72,7 @@ client:
   module: patroni_client.py
   settings: {replication: streaming, isolation: "{{isolation}}", synchronous: "{{synchronous}}"}
 ready_check: true
-workloads: {register: linearizable, list-append: serializable}
+workloads: {register: linearizable, list-append: serializable, queries: serializable}
 search: {options: {wal_segment: [1], checkpoint_timeout: [30s]}}
 plan:
   faults: {random: {}}

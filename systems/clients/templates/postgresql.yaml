@@ -14,7 +14,7 @@ node:
     postgres: ["{{data}}/bin/postgres", -D, "{{data}}/db", -h, "{{ip}}", -k, "", -c, "hba_file={{data}}/hba.conf", -c, deadlock_timeout=20ms]
   stop: INT
 client: {like: postgresql, port: 5432, user: postgres, python: /usr/bin/python3, settings: {isolation: "{{isolation}}"}}
-workloads: {list-append: serializable, rw-register: serializable, register: linearizable, bank: bank, set: set-full, counter: counter}
+workloads: {list-append: serializable, queries: serializable, rw-register: serializable, register: linearizable, bank: bank, set: set-full, counter: counter}
 plan:
   time_limit: 30s
   client: {operation_timeout: 3s}
