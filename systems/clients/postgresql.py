@@ -89,7 +89,7 @@ class Client(sql.Client):
         return ServerError(error.pgcode, str(error)) if isinstance(error, psycopg2.Error) else error
 
     def commit(self, op: Op, connection: Any) -> None:
-        if connection.autocommit:
+        if self.isolation_for(op) == AUTOCOMMIT:
             return
         statements = [f"set transaction isolation level {self.isolation_for(op)}",
                       *(call["request"] for call in self.calls if "command" not in call)]

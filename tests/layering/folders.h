@@ -17,7 +17,8 @@ struct Folder {
 inline const std::vector<Folder> kFolders = {
     {"common", {}, {"fmt"}, true},
     {"common/yaml", {"common"}, {"fmt", "yaml-cpp"}, true},
-    {"checkers", {"common"}, {"fmt"}, true},
+    // The rows that a query returns are an EDN map, whose keys only the format can read.
+    {"checkers", {"common", "checkers/formats/edn_text.h"}, {"fmt"}, true},
     {"checkers/formats", {"common", "checkers"}, {"fmt", "Boost.JSON"}, true},
     {"checkers/driver", {"common", "checkers"}, {"fmt", "zlib"}, false},
     {"checkers/c_api", {"common", "checkers"}, {"fmt"}, false},

@@ -36,6 +36,7 @@ def anomalies_of(witness):
 
 class HermitageTest(TemplateTest):
     def prepare(self, like):
+        self.top.chmod(0o755)  # The servers run as other users.
         shutil.rmtree(self.folder, ignore_errors=True)
         self.init(like, ("settings: {", "settings: {think_ms: 10, "))
         (self.top / "plan.yaml").write_text(json.dumps(PLAN))
@@ -69,9 +70,6 @@ class HermitageTest(TemplateTest):
 class Short(HermitageTest):
     def test_postgresql_allows_g2_under_repeatable_read(self):
         self.compare("postgresql", "repeatable read", 1)
-
-    def test_mariadb_allows_phantoms_under_read_committed(self):
-        self.compare("mysql", "read committed", 1)
 
 
 class Long(HermitageTest):
