@@ -84,6 +84,15 @@ class StateMachine {
   /// Answers a command from the state without changing it. What a read gets; what a write would get.
   [[nodiscard]] virtual Result<Bytes> answer(const StoreView& state, LogIndex index,
                                              std::string_view command) const = 0;
+
+  // A correct machine keeps nothing across a snapshot. These two are for planted bug K2.
+  /// What it remembers of the state that a snapshot is about to replace.
+  [[nodiscard]] virtual Result<Batch> before_install(const StoreView& /*state*/) const { return Batch(); }
+  /// The part of that which goes into the new state.
+  [[nodiscard]] virtual Result<Batch> after_install(const StoreView& /*state*/,
+                                                    const Batch& /*remembered*/) const {
+    return Batch();
+  }
 };
 
 }  // namespace ordeal

@@ -53,13 +53,18 @@ std::uint32_t read_skew(const YamlNode& node, const std::string& path) {
   return *number;
 }
 
+std::uint64_t sum_of_weights(const RegisterOptions& options) {
+  return std::uint64_t{options.read_weight} + options.write_weight + options.cas_weight +
+         options.delete_weight;
+}
+
 void read_mix(const YamlNode& node, const std::string& path, WorkloadOptions& options) {
   // What a mix leaves out is left out of the load.
-  options.read_weight = options.write_weight = options.cas_weight = 0;
+  options.read_weight = options.write_weight = options.cas_weight = options.delete_weight = 0;
   yaml::read_map(
       node, path,
       {yaml::integer_field("read", options.read_weight), yaml::integer_field("write", options.write_weight),
-       yaml::integer_field("cas", options.cas_weight)});
+       yaml::integer_field("cas", options.cas_weight), yaml::integer_field("delete", options.delete_weight)});
 }
 
 void read_registers(const YamlNode& node, const std::string& path, WorkloadOptions& options) {
@@ -74,8 +79,7 @@ void read_registers(const YamlNode& node, const std::string& path, WorkloadOptio
 }
 
 std::optional<OptionProblem> check_registers(const WorkloadOptions& options, const LoadShape& load) {
-  const std::uint64_t weights =
-      std::uint64_t{options.read_weight} + options.write_weight + options.cas_weight;
+  const std::uint64_t weights = sum_of_weights(options);
   const std::uint64_t room = std::uint64_t{options.keys} * options.concurrency_per_key;
   // The limit keeps the search for an order of writes tractable.
   const std::uint64_t open_max = weights == options.read_weight ? 1024 : 64;
@@ -86,6 +90,7 @@ std::optional<OptionProblem> check_registers(const WorkloadOptions& options, con
            check_option("workload.mix.read", options.read_weight, 0, 1000),
            check_option("workload.mix.write", options.write_weight, 0, 1000),
            check_option("workload.mix.cas", options.cas_weight, 0, 1000),
+           check_option("workload.mix.delete", options.delete_weight, 0, 1000),
        }) {
     if (problem) return problem;
   }
@@ -97,7 +102,7 @@ std::optional<OptionProblem> check_registers(const WorkloadOptions& options, con
   if (options.skew_hundredths > kSkewHundredthsMax)
     return OptionProblem{"workload.skew",
                          fmt::format("is {}; allowed: 0 to 4", print_skew(options.skew_hundredths))};
-  if (weights == 0)
+  if (weights == options.delete_weight)
     return OptionProblem{"workload.mix", "needs a weight above 0 for at least one of read, write and cas"};
   // Closed: a client that finds no room on any key would idle for the whole run.
   if (load.open || load.concurrency <= room) return std::nullopt;
@@ -113,10 +118,11 @@ std::string print_registers(const WorkloadOptions& options) {
       "  operations_per_key: {}\n"
       "  concurrency_per_key: {}\n"
       "  values: {}\n"
-      "  mix: {{read: {}, write: {}, cas: {}}}\n{}{}",
+      "  mix: {{read: {}, write: {}, cas: {}{}}}\n{}{}",
       options.keys, options.operations_per_key, options.concurrency_per_key,
       options.unique_values ? "unique" : "small", options.read_weight, options.write_weight,
       options.cas_weight,
+      options.delete_weight == 0 ? "" : fmt::format(", delete: {}", options.delete_weight),
       options.skew_hundredths == 0 ? "" : fmt::format("  skew: {}\n", print_skew(options.skew_hundredths)),
       options.value_size == 0 ? "" : fmt::format("  value_size: {}\n", options.value_size));
 }
@@ -126,8 +132,8 @@ std::string print_registers(const WorkloadOptions& options) {
 const WorkloadKind& register_kind() {
   static const WorkloadKind kind{
       "register",
-      "reads, writes and compare-and-set on many keys, each checked for linearizability",
-      "read -> VALUE or null; write VALUE; cas [EXPECTED, NEW]",
+      "reads, writes, deletes and compare-and-set on many keys, each checked for linearizability",
+      "read -> VALUE or null; write VALUE, or null to delete; cas [EXPECTED, NEW]",
       read_registers,
       check_registers,
       print_registers,
@@ -155,7 +161,7 @@ std::optional<Op> RegisterWorkload::next(Rng& rng, ProcessId process) {
   if (candidates.empty()) return std::nullopt;
   Key& key = live_[pick_key(candidates, rng)];
   Op op = make_op(key, rng, process);
-  if (op.f == "write" && is_time_to_write_once()) {
+  if (op.f == "write" && !op.value.is_nil() && is_time_to_write_once()) {
     Key once = fresh_key();
     op.key = once.name;
     retire(std::move(once.name));
@@ -164,7 +170,9 @@ std::optional<Op> RegisterWorkload::next(Rng& rng, ProcessId process) {
   if (op.f == "write" && key.must_be_read) op = ordeal::make_op(process, "read", key.name);
   ++key.issued;
   ++key.open;
-  if (worn_out(key)) retire(std::exchange(key, fresh_key()).name);
+  const bool deletes = op.f == "write" && op.value.is_nil();
+  if (worn_out(key) || (deletes && is_time_to_delete_for_good()))
+    retire(std::exchange(key, fresh_key()).name);
   return op;
 }
 
@@ -204,7 +212,7 @@ std::vector<std::unique_ptr<Checker>> RegisterWorkload::checkers() const {
 }
 
 Result<LiveRegisters> RegisterWorkload::live_checker() const {
-  if (options_.unique_values) return LiveRegisters();
+  if (options_.unique_values) return LiveRegisters(options_.delete_weight > 0);
   return Error{ErrorCode::kUnsupported, "values repeat, so a value does not identify its write"};
 }
 
@@ -248,6 +256,14 @@ bool RegisterWorkload::is_time_to_write_once() {
   return true;
 }
 
+/// The next write would hide that a deleted key has come back. These get ever fewer too.
+bool RegisterWorkload::is_time_to_delete_for_good() {
+  if (++deletes_ < 4 + deleted_for_good_ / 8) return false;
+  deletes_ = 0;
+  ++deleted_for_good_;
+  return true;
+}
+
 std::optional<Op> RegisterWorkload::change_of(const Value& key) {
   Rng rng(0);
   return ordeal::make_op({}, "write", key, fresh_value(rng, ProcessId()));
@@ -276,12 +292,12 @@ void RegisterWorkload::learn(Key& key, const Op& completion) const {
 }
 
 Op RegisterWorkload::make_op(Key& key, Rng& rng, ProcessId process) {
-  const std::uint64_t weights =
-      std::uint64_t{options_.read_weight} + options_.write_weight + options_.cas_weight;
+  const std::uint64_t weights = sum_of_weights(options_);
   const std::uint64_t draw = rng.below(weights);
   if (draw < options_.read_weight) return ordeal::make_op(process, "read", key.name);
   if (draw < std::uint64_t{options_.read_weight} + options_.write_weight)
     return ordeal::make_op(process, "write", key.name, fresh_value(rng, process));
+  if (draw >= weights - options_.delete_weight) return ordeal::make_op(process, "write", key.name);
   // Mostly the newest, so that a good share succeeds; at times an older one, which must not.
   const Value expected = rng.chance(7, 8) ? key.seen.back() : rng.pick(key.seen);
   const Value fresh = fresh_value(rng, process);

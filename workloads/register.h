@@ -1,5 +1,5 @@
 #pragma once
-// The register workload: reads, writes and compare-and-set over many keys, each of them a register of its
+// The register workload: reads, writes, deletes and compare-and-set over many keys, each a register of its
 // own, so that a history splits into small ones that can be checked for linearizability. A key is retired
 // when it has had its share of operations, or too many that nobody knows the outcome of, and a fresh key
 // takes its place.
@@ -33,6 +33,7 @@ struct RegisterOptions {
   std::uint32_t read_weight = 5;
   std::uint32_t write_weight = 3;
   std::uint32_t cas_weight = 2;
+  std::uint32_t delete_weight = 0;    ///< A delete is a write of nil.
   std::uint32_t skew_hundredths = 0;  ///< the exponent of a Zipf distribution over the live keys
 
   friend bool operator==(const RegisterOptions&, const RegisterOptions&) = default;
@@ -79,6 +80,7 @@ class RegisterWorkload : public Workload {
   void learn(Key& key, const Op& completion) const;
   [[nodiscard]] Op make_op(Key& key, Rng& rng, ProcessId process);
   [[nodiscard]] bool is_time_to_write_once();
+  [[nodiscard]] bool is_time_to_delete_for_good();
   [[nodiscard]] Value fresh_value(Rng& rng, ProcessId process);
   void plan_final_reads(Rng& rng);
 
@@ -91,6 +93,8 @@ class RegisterWorkload : public Workload {
   std::int64_t last_number_ = 0;
   std::uint64_t written_once_ = 0;                     ///< keys
   std::uint64_t overwrites_ = 0;                       ///< since the last of them
+  std::uint64_t deleted_for_good_ = 0;                 ///< keys
+  std::uint64_t deletes_ = 0;                          ///< since the last of them
   std::map<ProcessId, std::uint64_t> values_written_;  ///< per process that is in use
   std::optional<std::deque<std::string>> final_reads_;
 };

@@ -41,13 +41,15 @@ std::optional<OptionProblem> check_scripted(const ScriptedOp& op, std::size_t nu
   const Value::List* pair = op.value.as_list();
   const bool text = op.value.as_string() != nullptr;
   const bool swap = pair != nullptr && pair->size() == 2 && (*pair)[1].as_string() != nullptr;
-  if (op.f != "read" && op.f != "write" && op.f != "cas")
-    return OptionProblem{path + ".f", fmt::format("is '{}'; allowed: read, write, cas", op.f)};
+  if (op.f != "read" && op.f != "write" && op.f != "cas" && op.f != "delete")
+    return OptionProblem{path + ".f", fmt::format("is '{}'; allowed: read, write, cas, delete", op.f)};
   if (op.key.empty()) return OptionProblem{path + ".key", "is empty"};
-  if ((op.f == "read" && !op.value.is_nil()) || (op.f == "write" && !text) || (op.f == "cas" && !swap))
-    return OptionProblem{path + ".value",
-                         "does not match the operation. Give no value for read, a string for write, and "
-                         "[expected, new] for cas"};
+  if (((op.f == "read" || op.f == "delete") && !op.value.is_nil()) || (op.f == "write" && !text) ||
+      (op.f == "cas" && !swap))
+    return OptionProblem{
+        path + ".value",
+        "does not match the operation. Give no value for read and delete, a string for write, and "
+        "[expected, new] for cas"};
   if (op.at < Duration() || op.at > load.time_limit)
     return OptionProblem{path + ".at", fmt::format("is {}; allowed: up to time_limit, which is {}",
                                                    print_duration(op.at), print_duration(load.time_limit))};
@@ -91,7 +93,7 @@ std::string print_script(const WorkloadOptions& options) {
 const WorkloadKind& script_kind() {
   static const WorkloadKind kind{"script",
                                  "register operations that the plan lists one by one",
-                                 "read -> VALUE or null; write VALUE; cas [EXPECTED, NEW]",
+                                 "read -> VALUE or null; write VALUE, or null to delete; cas [EXPECTED, NEW]",
                                  read_script,
                                  check_script,
                                  print_script,
@@ -106,7 +108,8 @@ ScriptWorkload::ScriptWorkload(std::vector<ScriptedOp> operations) {
   for (ScriptedOp& scripted : operations) {
     keys.insert(scripted.key);
     operations_.push_back({scripted.at, scripted.client,
-                           make_op({}, scripted.f, std::move(scripted.key), std::move(scripted.value))});
+                           make_op({}, scripted.f == "delete" ? "write" : scripted.f, std::move(scripted.key),
+                                   std::move(scripted.value))});
   }
   std::ranges::stable_sort(operations_, {}, &ScheduledOp::at);
   for (int round = 0; round < kFinalReadsPerKey; ++round)
@@ -128,16 +131,17 @@ std::vector<std::unique_ptr<Checker>> ScriptWorkload::checkers() const {
 
 Result<LiveRegisters> ScriptWorkload::live_checker() const {
   std::set<std::pair<Value, Value>> had;  // by key
+  bool deletes = false;
   for (const auto& [at, client, op] : operations_) {
-    had.emplace(op.key, Value());
-    if (op.f == "read") continue;
+    deletes = deletes || (op.f == "write" && op.value.is_nil());
+    if (op.value.is_nil()) continue;
     const Value::List* pair = op.value.as_list();
     const Value& value = pair == nullptr ? op.value : pair->back();
     if (!had.emplace(op.key, value).second)
       return Error{ErrorCode::kUnsupported,
                    fmt::format("key {} gets the value {} more than once", to_text(op.key), to_text(value))};
   }
-  return LiveRegisters();
+  return LiveRegisters(deletes);
 }
 
 }  // namespace ordeal

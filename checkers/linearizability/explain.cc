@@ -13,6 +13,7 @@ constexpr std::size_t kUnusedMax = 6;
 /// "read -> 5", "write 5", "cas [1 2]".
 std::string what(const HistoryTable& history, const OperationRow& operation) {
   const Op invoke = history.op(operation.invoke);
+  if (invoke.f == "write" && invoke.value.is_nil()) return "delete";
   if (invoke.f != "read")
     return invoke.value.is_nil() ? invoke.f : fmt::format("{} {}", invoke.f, to_text(invoke.value));
   if (!operation.completed() || history.type(operation.complete) != OpType::kOk) return "read";

@@ -94,7 +94,14 @@ void LiveRegisters::take(const Op& op) {
 
 void LiveRegisters::invoke(const Op& op) {
   const auto on = registers_.try_emplace(word_of(op.key)).first;
-  const Open open{.on = on, .invoke = op.index, .action = action_of(op)};
+  Open open{.on = on, .invoke = op.index, .action = action_of(op)};
+  if (has_deletes_ && op.f == "write" && op.value.is_nil()) {
+    on->second.had_delete = true;
+    open.action.gives = word_of(fmt::format("delete {}", op.index), 0);
+  }
+  // A delete that is invoked later may be what it finds.
+  if (has_deletes_ && op.f == "cas" && open.action.expects == word_of(Value()))
+    open.action.kind = MonitoredKind::kWrite;
   on->second.monitor.invoke(static_cast<std::uint64_t>(op.index), open.action);
   ++on->second.open;
   open_.insert(static_cast<std::uint64_t>(op.process.value()), open);
@@ -108,10 +115,12 @@ void LiveRegisters::complete(const Op& op) {
   Register& on = open.on->second;
   const auto invoke = static_cast<std::uint64_t>(open.invoke);
   const auto at = static_cast<std::uint64_t>(op.index);
-  if (op.type == OpType::kInfo) {
+  const bool reads_nil = op.type == OpType::kOk && op.f == "read" && op.value.is_nil();
+  if (op.type == OpType::kInfo || (on.had_delete && reads_nil)) {
     on.monitor.info(invoke);
   } else if (op.type == OpType::kFail) {
-    on.monitor.fail(invoke, at, open.action, seen_by(op, open.action));
+    const std::optional<std::uint64_t> seen = seen_by(op, open.action);
+    on.monitor.fail(invoke, at, open.action, on.had_delete && seen == word_of(Value()) ? std::nullopt : seen);
   } else {
     if (open.action.kind == MonitoredKind::kRead) open.action.expects = word_of(op.value);
     on.monitor.ok(invoke, at, open.action);

@@ -30,10 +30,13 @@ struct LiveViolation {
 
 /// Reads, writes and compare-and-sets, whose rules are those of the linearizable checker for registers. Of a
 /// compare-and-set that did not match and does not say what it saw, nothing is concluded. Requires: no value
-/// is written twice to a key, and nil, which a key holds first, never.
+/// is written twice to a key, and nil, which a key holds first, only with `has_deletes`.
 class LiveRegisters {
  public:
-  LiveRegisters() = default;
+  /// A delete is a write of nil. Nobody can tell which one a read of nil has seen, so from a key's first
+  /// delete on, such reads are left to the check of the whole history. A value that outlives a delete is
+  /// still found.
+  explicit LiveRegisters(bool has_deletes = false) : has_deletes_(has_deletes) {}
   LiveRegisters(LiveRegisters&&) = default;
   LiveRegisters& operator=(LiveRegisters&&) = default;
 
@@ -53,6 +56,7 @@ class LiveRegisters {
     RegisterMonitor monitor;
     std::uint32_t open = 0;  ///< operations
     bool retired = false;
+    bool had_delete = false;
   };
   using Registers = std::map<std::uint64_t, Register>;
   struct Open {
@@ -64,6 +68,7 @@ class LiveRegisters {
   void invoke(const Op& op);
   void complete(const Op& op);
 
+  bool has_deletes_;
   Registers registers_;  ///< by key
   FlatMap<Open> open_;   ///< by process
   std::optional<LiveViolation> violation_;

@@ -92,6 +92,19 @@ void adapt_keys(const PlanOptions& options, const std::string& given, Plan& plan
   plan.workload.keys = std::max(plan.workload.keys, (plan.load.concurrency + per_key - 1) / per_key);
 }
 
+/// For a mix that nobody wrote. A key with deletes needs a search, which is quick only for linearizability
+/// and for few open operations.
+void add_usual_deletes(const PlanOptions& options, const std::string& given, Plan& plan) {
+  constexpr std::uint32_t kOpenPerKeyMax = 8;
+  // A seed of the simulator and a plan file for the built-in nodes keep their operations.
+  const bool wanted = system_kind(plan).has_folder
+                          ? plan.system.deletes
+                          : !options.simulated && given.empty() && !plan.maelstrom && powers_of(plan).log;
+  if (wanted && plan.workload.name == "register" && !plan.system.promises_other() &&
+      plan.workload.concurrency_per_key <= kOpenPerKeyMax)
+    plan.workload.delete_weight = 1;
+}
+
 /// Expectations that nobody wrote follow the flags: a shorter load owes less.
 void adapt_expectations(const PlanOptions& options, const std::string& given, Plan& plan) {
   const Plan usual = given.empty() ? default_plan() : Plan();
@@ -335,6 +348,8 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
     if (Status status = load_system_of(system, options, *made); !status.ok()) return status.error();
     adapt_expectations(options, written, plan);  // A rolling fault has a step for each of the system's nodes.
   }
+  if (!says("workload.mix") && (says("workload") || !plan_says(*system_plan, "workload.mix")))
+    add_usual_deletes(options, made->given, plan);
   if (is_stored) restore_stored_shapes(plan);
   complete_shapes(system, *system_plan, plan);
   const Status chosen = plays_races(plan) ? fit_to_races(options, made->given, plan)

@@ -26,6 +26,7 @@ std::vector<kv::Step> register_steps(const Op& op) {
   const std::string* key = op.key.as_string();
   if (key == nullptr) return {};
   if (op.f == "read") return {{kv::StepKind::kGet, *key, {}, {}}};
+  if (op.f == "write" && op.value.is_nil()) return {{kv::StepKind::kDelete, *key, {}, {}}};
   if (op.f == "write") {
     const std::string* value = op.value.as_string();
     if (value == nullptr) return {};

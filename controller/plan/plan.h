@@ -99,6 +99,8 @@ struct SystemPlan {
   std::vector<NodeId> passive_nodes = {};
   /// The nodes need not talk to each other, so each may have data of its own. By system.yaml.
   bool independent_nodes = false;
+  /// The client takes a register's write of nil for a delete. By system.yaml.
+  bool deletes = false;
   /// The nodes of each role, also those beyond the plan's number. By system.yaml.
   std::map<std::string, std::vector<NodeId>> roles = {};
   /// Of an application: "db-1", "web-1" and so on, n1 first. Empty: the system has no `entry`.

@@ -200,6 +200,9 @@ std::optional<PlanProblem> find_problem_of_settings(const Plan& plan) {
             protocol.refuse_workload(cluster_config(plan.nodes, plan.node_flags), plan.workload.name))
       return PlanProblem{"workload.name", fmt::format("is {}, but {}", plan.workload.name, *why)};
   }
+  if (deletes_registers(plan) && (!protocol.powers.transactions || protocol.powers.locks))
+    return PlanProblem{"workload",
+                       fmt::format("has deletes, but {} cannot delete. Remove them", protocol.name)};
   return protocol.powers.transactions ? std::nullopt : problem_of_plain_registers(plan, protocol);
 }
 
@@ -225,6 +228,12 @@ std::vector<NodeId> entry_nodes(const Plan& plan) {
                          : std::ranges::count(named, node) == 0;
   });
   return nodes.empty() ? honest_nodes(plan) : nodes;
+}
+
+bool deletes_registers(const Plan& plan) {
+  if (plan.workload.name == "register") return plan.workload.delete_weight > 0;
+  return plan.workload.name == "script" &&
+         std::ranges::count(plan.workload.operations, "delete", &ScriptedOp::f) > 0;
 }
 
 void fit_mix_to_protocol(Plan& plan) {

@@ -42,5 +42,7 @@ void drop_foreign_settings(const ProtocolRow& protocol, Plan& plan);
 
 /// For a mix that nobody wrote: leaves out what the protocol lacks.
 void fit_mix_to_protocol(Plan& plan);
+/// Whether the workload `register` or `script` deletes.
+[[nodiscard]] bool deletes_registers(const Plan& plan);
 
 }  // namespace ordeal

@@ -25,7 +25,8 @@ std::string argument_words(const Op& invoke) {
   if (invoke.f == "cas" && pair != nullptr && pair->size() == 2) {
     return " " + value_words((*pair)[0]) + " to " + value_words((*pair)[1]);
   }
-  return invoke.value.is_nil() ? "" : " " + value_words(invoke.value);
+  const bool deletes = invoke.f == "write" && !invoke.key.is_nil();
+  return invoke.value.is_nil() && !deletes ? "" : " " + value_words(invoke.value);
 }
 
 /// "append 1 to x, read y → [1 2]". None: the value is not a list of such steps.

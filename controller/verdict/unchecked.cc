@@ -190,6 +190,8 @@ std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const RealEvidenc
            fmt::format("{}, because the client program lacks them, or the plan does not ask for them",
                        fmt::join(unsent, ", "))});
   }
+  if (system_kind(fitted).has_folder && fitted.workload.name == "register" && !fitted.system.deletes)
+    unchecked.push_back({"no-deletes", "deletes, because system.yaml does not have `deletes: true`"});
   if (asked.random_faults && fitted.random_faults &&
       fitted.random_faults->targets != asked.random_faults->targets)
     unchecked.push_back(

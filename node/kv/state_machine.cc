@@ -36,6 +36,12 @@ Bytes encode_record(const Record& record) {
   return std::move(encoder).take();
 }
 
+bool has_value(std::string_view record) {
+  Decoder decoder(record);
+  static_cast<void>(decoder.id<Version>());
+  return !std::holds_alternative<std::monostate>(decode_stored(decoder));
+}
+
 std::size_t size_of(const std::vector<Bytes>& list) {
   std::size_t size = 0;
   for (const Bytes& item : list) size += item.size();
@@ -255,6 +261,29 @@ class KvStateMachine : public StateMachine {
     auto reply = Transaction(state, index).run(*command);
     if (!reply.ok()) return reply.error();
     return encode(*reply);
+  }
+
+  Result<Batch> before_install(const StoreView& state) const override {
+    Batch values;
+    if (!options_.merges_snapshots) return values;
+    const Status scanned = state.scan(Space::kState, Bytes(1, kDataPrefix), Bytes(1, kDataPrefix + 1),
+                                      [&](std::string_view key, std::string_view record) {
+                                        if (has_value(record))
+                                          values.put(Space::kState, Bytes(key), Bytes(record));
+                                        return true;
+                                      });
+    return scanned.ok() ? Result<Batch>(std::move(values)) : scanned.error();
+  }
+
+  // PLANT K2: the values of a snapshot are merged into the old state, so a key that it has deleted stays.
+  Result<Batch> after_install(const StoreView& state, const Batch& remembered) const override {
+    Batch kept;
+    for (const Batch::Change& old : remembered.changes) {
+      const auto record = state.get(Space::kState, old.key);
+      if (!record.ok()) return record.error();
+      if (!record->has_value() || !has_value(**record)) kept.changes.push_back(old);
+    }
+    return kept;
   }
 
  private:

@@ -27,6 +27,7 @@ struct StateMachineOptions {
   bool rolls_back = true;  ///< false: planted bug K1 (plants.h)
   /// Deletions whose tombstones are kept, the same on every replica. 0: all.
   std::uint64_t tombstones_max = 16'384;
+  bool merges_snapshots = false;  ///< true: planted bug K2
 };
 
 [[nodiscard]] std::unique_ptr<StateMachine> make_kv_state_machine(StateMachineOptions options = {});

@@ -7,7 +7,7 @@ version: 1
 name: etcd-stale-read
 system: {folder: etcd, reads: serializable}
 time_limit: 12s
-workload: {name: register}
+workload: {name: register, mix: {read: 5, write: 3, cas: 2}}
 load: {concurrency: 9, rate: 100}
 client: {operation_timeout: 1s}
 faults:

@@ -7,7 +7,7 @@ version: 1
 name: mongodb-dirty-read
 system: {folder: mongodb, reads: local}
 time_limit: 14s
-workload: {name: register}
+workload: {name: register, mix: {read: 5, write: 3, cas: 2}}
 load: {concurrency: 9, rate: 100}
 client: {operation_timeout: 1s}
 faults:

@@ -7,7 +7,7 @@ version: 1
 name: redis-wait
 system: {folder: redis, wait: 1}
 time_limit: 16s
-workload: {name: register}
+workload: {name: register, mix: {read: 5, write: 3, cas: 2}}
 load: {concurrency: 9, rate: 100}
 client: {operation_timeout: 1s}
 faults:

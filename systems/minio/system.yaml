@@ -15,7 +15,7 @@ client: {like: s3, user: ordeal, password: only-for-tests, module: drives.py}
 ready_check: true
 workloads: {register: linearizable}
 plan:
-  workload: {name: register, mix: {read: 1, write: 1}}
+  workload: {name: register, mix: {read: 4, write: 3, delete: 1}}
   load: {concurrency: 8, rate: 30}
   client: {operation_timeout: 3s}
   expect: {recovery: 150s}  # The lock of an object outlives a lost unlock for a minute or more.

@@ -81,7 +81,7 @@ def entry(op: dict, value: Any) -> list:
 
 def replace(op: dict, value: Any, *conditions: list) -> dict:
     changes = [["map", "delete", ["set", [op["key"]]]], ["map", "insert", entry(op, value)]]
-    return mutate(op, changes, *conditions)
+    return mutate(op, changes[:1] if value is None else changes, *conditions)
 
 
 def select(op: dict) -> dict:

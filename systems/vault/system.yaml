@@ -39,5 +39,6 @@ node:
   version: [vault, version]
 client: [python3, client.py, "{{shared}}/keys.json"]
 ready_check: true
+# It has no deletes, because a delete keeps or resets a secret's version, so a cas would not notice it.
 workloads: {register: linearizable}
 search: {options: {snapshot_threshold: [50], trailing_logs: [20]}}

@@ -34,5 +34,6 @@ node:
   version: [java, -cp, /usr/share/java/zookeeper.jar, org.apache.zookeeper.version.VersionInfoMain]
 client: [/usr/bin/python3, client.py, "{{reads}}", "{{setup}}"]
 ready_check: true
+# It has no deletes, because a new znode starts at version 0 again, which a cas could take for the version that it read.
 workloads: {register: linearizable, set: linearizable}
 search: {options: {snap_count: [600]}}

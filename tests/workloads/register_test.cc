@@ -149,6 +149,29 @@ TEST(RegisterWorkload, UniqueValuesNameProcessAndSequence) {
   EXPECT_EQ(workload.next(rng, ProcessId(4))->value, Value("4-1"));
 }
 
+TEST(RegisterWorkload, ADeleteIsAWriteOfNilAndSomeKeysStayDeleted) {
+  RegisterOptions options = one_key();
+  options.delete_weight = 1;
+  options.operations_per_key = 1'000'000;
+  RegisterWorkload workload(options);
+  Rng rng(1);
+  int deletes = 0;
+  int retired = 0;
+  for (int i = 0; i < 2200; ++i) {
+    const Op op = workload.next(rng, ProcessId(0)).value();
+    workload.completed(op, end(op, OpType::kFail));
+    const bool is_delete = op.f == "write" && op.value.is_nil();
+    deletes += is_delete ? 1 : 0;
+    for (const Value& key : workload.take_retired()) {
+      EXPECT_TRUE(is_delete && key == op.key);
+      ++retired;
+    }
+  }
+  EXPECT_NEAR(deletes, 200, 40);
+  EXPECT_GT(retired, 20);
+  EXPECT_LT(retired, deletes / 4);
+}
+
 TEST(RegisterWorkload, SmallDomainIsFiveTexts) {
   RegisterOptions options = one_key();
   options.unique_values = false;

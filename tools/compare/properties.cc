@@ -25,7 +25,8 @@ bool is_promised(const Plan& plan, const Finding& finding) {
 bool suits_both_models(const Plan& plan, const HistoryTable& history) {
   if (history.find_name("cas")) return false;
   return plan.workload.name == "causal-register" ||
-         (plan.workload.name == "register" && plan.workload.unique_values);
+         (plan.workload.name == "register" && plan.workload.unique_values &&
+          plan.workload.delete_weight == 0);
 }
 
 void check_also(std::string_view checker, std::string_view model, const LoadedHistory& loaded,

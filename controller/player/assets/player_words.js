@@ -14,7 +14,7 @@ const leftText = (end, time) => (end > time ? lengthText(end - time) + " left" :
 
 /** @param {RunEvent} invoked */
 function operationText(invoked) {
-  const value = invoked.key && invoked.f === "write" ? `= ${invoked.value}` : invoked.value;
+  const value = invoked.key && invoked.f === "write" ? `= ${invoked.value ?? "nil"}` : invoked.value;
   return [invoked.f, invoked.key && `key ${invoked.key}`, value].filter((word) => word !== undefined).join(" ");
 }
 

@@ -104,10 +104,10 @@ class Classifier {
     return RegisterViolation{RegisterKind::kDuplicateWrite, guilty_, writer_of(*all_[*shows].saw), shows};
   }
 
-  /// Whether at most one operation writes the value, so that whoever sees it saw that one.
+  /// Whether at most one operation writes the value, so that whoever sees it saw that one. A key is empty at
+  /// first, so a delete never is.
   [[nodiscard]] bool is_unique(const Value& value) const {
-    return std::ranges::count_if(all_, [&](const RegisterOperation& each) { return each.gives == value; }) <=
-           1;
+    return std::ranges::count(all_, value, &RegisterOperation::gives) <= (value.is_nil() ? 0 : 1);
   }
 
   /// The last write that was over when the read began, and that nobody who wrote the value that it saw can

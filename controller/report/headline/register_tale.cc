@@ -78,6 +78,9 @@ class Teller {
                          situation_.when(other_->to));
     }
     if (write_ == nullptr) return old_answer() + ", which no legal order of the operations explains";
+    if (write_->gives->is_nil())
+      return fmt::format("{}, although the key had been deleted {}", old_answer(),
+                         situation_.when(write_->to));
     return fmt::format("{}, although {} had been written {}", old_answer(), quoted(*write_->gives),
                        situation_.when(write_->to));
   }

@@ -17,6 +17,12 @@ constexpr std::size_t kOldReadTag = SIZE_MAX;
 }  // namespace
 
 void DiskRestarts::recorded(const Op& event) {
+  if (event.type == OpType::kInvoke && event.f == "write" && event.value.is_nil()) {
+    deleted_keys_.insert(event.key);
+    old_keys_.erase(event.key);
+    old_reads_.erase({event.key});
+  }
+  if (deleted_keys_.contains(event.key)) return;
   if (nodes_.had_faults() || event.type != OpType::kOk || old_keys_.size() >= kOldKeysMax ||
       kind_of(event) == "read")
     return;

@@ -33,6 +33,7 @@ class DiskRestarts : private ExaminerPart {
   std::optional<MonotonicTime> first_restart_;
   std::map<std::pair<std::vector<Value>, NodeId>, bool> blank_;  ///< the latest final read of an old key
   std::set<Value> old_keys_;
+  std::set<Value> deleted_keys_;  ///< A client has asked for that, so they may be empty at any later time.
   std::map<std::vector<Value>, Op> old_reads_;  ///< of such keys, which found data
   std::vector<Op> unread_;                      ///< of those, since the latest restart
   std::vector<NodeId> restarted_;

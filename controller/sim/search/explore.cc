@@ -20,6 +20,8 @@ constexpr std::int64_t kFeedbackRuns = 30;
 constexpr int kStatesCompared = 8;
 constexpr std::uint64_t kSeedsPerLongPlan = 100;
 constexpr std::uint64_t kSeedsPerWipes = 5;
+/// These are among the seeds with wipes, so that all other seeds keep their plans.
+constexpr std::uint64_t kSeedsPerDeletes = 2 * kSeedsPerWipes;
 /// The lowest seeds are a reader's first examples, and are easier to follow without repairs.
 constexpr std::uint64_t kSeedsWithoutWipes = 100;
 
@@ -128,6 +130,15 @@ Plan search_with_feedback(Plan plan, const SimOptions& judged_by, std::uint64_t 
   return plan;
 }
 
+/// A key with deletes needs a search, so fewer operations may be open on it.
+void add_deletes(Plan& plan) {
+  constexpr std::uint32_t kOpenPerKeyMax = 8;
+  WorkloadPlan& workload = plan.workload;
+  workload.delete_weight = 1;
+  workload.concurrency_per_key = std::min(workload.concurrency_per_key, kOpenPerKeyMax);
+  workload.keys = std::max(workload.keys, 1 + plan.load.concurrency / workload.concurrency_per_key);
+}
+
 }  // namespace
 
 Plan random_plan(const RandomPlanOptions& options, std::uint64_t seed) {
@@ -146,6 +157,9 @@ Plan random_plan(const RandomPlanOptions& options, std::uint64_t seed) {
       options.keeps_time_limit || protocol.powers.locks || needs_calm || rng.chance(1, kSeedsPerLongPlan);
   Plan plan = is_long ? draw_plan(swarm, seed) : draw_dense_plan(swarm, seed);
   if (seed > kSeedsWithoutWipes && seed % kSeedsPerWipes == 0) add_wipes(rng.split("wipes"), plan);
+  if (seed > kSeedsWithoutWipes && seed % kSeedsPerDeletes == 0 && protocol.powers.log &&
+      plan.workload.name == "register")
+    add_deletes(plan);
   plan.stop_at_violation = given.stop_at_violation;
   plan.lock.fencing = given.lock.fencing;
   if (is_long || !rng.chance(1, kSeedsPerFeedback)) return plan;

@@ -133,8 +133,9 @@ std::vector<ScriptedOp> write_out_operations(const Plan& plan, std::uint64_t see
     if (op.type != OpType::kInvoke || !by_client(op)) continue;
     const std::string* key = op.key.as_string();
     if (key == nullptr || op.time - begin > plan.time_limit) continue;
+    const std::string f = op.f == "write" && op.value.is_nil() ? "delete" : op.f;
     operations.push_back(
-        {op.time - begin, static_cast<std::uint32_t>(op.process.value()) % clients, op.f, *key, op.value});
+        {op.time - begin, static_cast<std::uint32_t>(op.process.value()) % clients, f, *key, op.value});
   }
   return operations;
 }

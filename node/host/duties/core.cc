@@ -41,7 +41,7 @@ Core::Core(const CoreParts& parts, Rng rng)
 
 Status Core::turn(Now now, Inbox& inbox) {
   const bool tick = inbox.empty() && inputs_.empty();
-  take_storage(inbox.storage);
+  if (Status status = take_storage(inbox.storage); !status.ok()) return status;
   for (PeerMessage& message : inbox.messages) inputs_.emplace_back(std::move(message));
   forget_old(now);
   backups_.expire(now.monotonic);
@@ -62,7 +62,7 @@ Status Core::turn(Now now, Inbox& inbox) {
   return {};
 }
 
-void Core::take_storage(std::vector<StorageProgress>& progress) {
+Status Core::take_storage(std::vector<StorageProgress>& progress) {
   for (StorageProgress& step : progress) {
     storage_.settle(step);
     if (step.durable > durable_) {
@@ -71,13 +71,30 @@ void Core::take_storage(std::vector<StorageProgress>& progress) {
     }
     for (Input& input : step.inputs) {
       if (const auto* installed = std::get_if<SnapshotInstalled>(&input)) {
-        applied_ = installed->index;
-        installing_ = false;
+        if (Status status = finish_install(installed->index); !status.ok()) return status;
       }
       if (!backups_.take(input)) inputs_.push_back(std::move(input));
     }
   }
   if (!progress.empty()) release_held();
+  return {};
+}
+
+Status Core::begin_install() {
+  installing_ = true;
+  Result<Batch> remembered = machine_.before_install(storage_.view());
+  if (!remembered.ok()) return remembered.error();
+  before_install_ = *std::move(remembered);
+  return {};
+}
+
+Status Core::finish_install(LogIndex index) {
+  applied_ = index;
+  installing_ = false;
+  Result<Batch> kept = machine_.after_install(storage_.view(), std::exchange(before_install_, {}));
+  if (!kept.ok()) return kept.error();
+  if (!kept->empty()) storage_.apply(*std::move(kept), applied_);
+  return {};
 }
 
 void Core::take_submissions(Now now, std::vector<Submission>& submissions) {
@@ -108,7 +125,9 @@ Status Core::carry_out(Output& output) {
   for (const Refusal& refusal : output.refusals) refuse(refusal);
   take_replies(output.forwarded_replies);
   for (SnapshotStep& step : output.snapshots) {
-    installing_ = installing_ || std::holds_alternative<SnapshotInstall>(step);
+    if (std::holds_alternative<SnapshotInstall>(step)) {
+      if (Status status = begin_install(); !status.ok()) return status;
+    }
     storage_.carry_out(std::move(step), applied_);
   }
   if (!output.snapshots.empty()) storage_.flush();

@@ -119,7 +119,9 @@ class Core {
     bool open = false;
   };
 
-  void take_storage(std::vector<StorageProgress>& progress);
+  [[nodiscard]] Status take_storage(std::vector<StorageProgress>& progress);
+  [[nodiscard]] Status begin_install();
+  [[nodiscard]] Status finish_install(LogIndex index);
   void take_submissions(Now now, std::vector<Submission>& submissions);
   void forget_old(Now now);
   [[nodiscard]] Status carry_out(Output& output);
@@ -147,6 +149,7 @@ class Core {
   Ticket durable_;             // only grows
   LogIndex applied_;           // of the last entry that was executed
   std::size_t unflushed_ = 0;  // effects that ride along with the next write
+  Batch before_install_;       // what the machine remembers meanwhile
   bool installing_ = false;    // a snapshot, so the stored state may be ahead of applied_
   MonotonicTime next_wake_;
   BackupReads backups_;

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <set>
 
 #include "checkers/formats/jsonl.h"
 #include "checkers/linearizability/linearizable.h"
@@ -57,12 +58,12 @@ std::optional<std::int64_t> by_cutting(const History& history) {
 }
 
 /// Each key is retired with its last invocation, as a workload does it.
-std::optional<std::int64_t> live(const History& history) {
+std::optional<std::int64_t> live(const History& history, bool has_deletes = false) {
   std::map<Value, std::int64_t> last;
   for (const Op& op : history) {
     if (op.type == OpType::kInvoke) last[op.key] = op.index;
   }
-  LiveRegisters registers;
+  LiveRegisters registers(has_deletes);
   for (const Op& op : history) {
     registers.take(op);
     if (last[op.key] == op.index) registers.retire(op.key);
@@ -99,6 +100,43 @@ void compare_with_cutting(const FuzzRange& range, std::uint32_t operations_max, 
 
 TEST(LiveRegisters, AgreeWithTheWholeCheckOnSmallHistories) {
   compare_with_cutting(fuzz_range(20261217), 8, 4, 4);
+}
+
+/// Turns about a third of the plain writes into deletes, by replacing their values wherever they occur.
+History with_deletes(History history, Rng& rng) {
+  std::set<Value> deleted;
+  for (const Op& op : history) {
+    if (op.type == OpType::kInvoke && op.f == "write" && rng.chance(1, 3)) deleted.insert(op.value);
+  }
+  const auto blank = [&](Value& value) { value = deleted.contains(value) ? Value() : value; };
+  for (Op& op : history) {
+    blank(op.value.as_list() != nullptr ? op.value.as_list()->front() : op.value);
+    if (op.extra.contains("seen")) blank(op.extra.at("seen"));
+  }
+  return history;
+}
+
+TEST(LiveRegisters, WithDeletesAccuseOnlyWhatTheWholeCheckDoes) {
+  const FuzzRange range = fuzz_range(20270105, 4'000);
+  std::uint64_t wrong = 0;
+  std::uint64_t found = 0;
+  for (std::uint64_t i = 0; i < range.histories; ++i) {
+    Rng rng = Rng(range.seed).split("history", i);
+    History made = random_history(rng, {.processes = static_cast<std::uint32_t>(rng.between(1, 4)),
+                                        .operations = static_cast<std::uint32_t>(rng.between(2, 30)),
+                                        .values = 0,
+                                        .unknown_of_16 = static_cast<std::uint32_t>(rng.between(0, 4)),
+                                        .lies_of_16 = static_cast<std::uint32_t>(rng.between(0, 2)),
+                                        .failed_cas_sees = true});
+    const History history = with_deletes(deal({std::move(made)}, rng), rng);
+    const std::optional<std::int64_t> first = by_cutting(history);
+    const std::optional<std::int64_t> accused = live(history, /*has_deletes=*/true);
+    ASSERT_TRUE(!accused || (first && *first <= *accused)) << "history " << i << '\n' << print_jsonl(history);
+    wrong += first ? 1 : 0;
+    found += accused ? 1 : 0;
+  }
+  EXPECT_GT(wrong, range.histories / 20);
+  EXPECT_GT(found, wrong / 2);
 }
 
 TEST(LiveRegisters, AgreeWithTheWholeCheckOnLongHistories) {

@@ -84,6 +84,33 @@ class FolderTest(unittest.TestCase):
         self.assertTrue(any(phrase in line for line in process.stdout), phrase)
 
 
+class Deletes(FolderTest):
+    # It answers a delete, and does nothing.
+    KEEPS = """real_perform = perform
+def perform(op):
+    return {"type": "ok"} if op["f"] == "write" and op["value"] is None else real_perform(op)"""
+    STORES_NULL = """def change(op, answer):
+    return {"type": "ok", "value": "None"} if os.path.exists("null") and op["f"] == "read" else answer
+def perform(op):
+    if op["f"] == "write" and op["value"] is None:
+        open("null", "w").close()
+    return {"type": "ok", "value": None} if op["f"] != "cas" else {"type": "fail", "error": "mismatch"}"""
+
+    def test_a_client_gets_them_only_if_its_system_says_so(self):
+        self.describe(self.KEEPS)
+        self.finish(self.start_run(), 0, "deletes, because system.yaml does not have `deletes: true`")
+        self.describe(self.KEEPS, deletes=True)
+        self.finish(self.start_run(), 1, "although the key had been deleted")
+
+    def test_a_mix_cannot_force_them(self):
+        self.describe(plan={"workload": {"name": "register", "mix": {"read": 1, "delete": 1}}})
+        self.finish(self.start_run(), 254, "lacks `deletes: true`")
+
+    def test_a_client_that_stores_the_null_is_refused(self):
+        self.describe(self.STORES_NULL, deletes=True)
+        self.finish(self.start_run(), 254, "a key that it had deleted")
+
+
 class Secrets(FolderTest):
     def setUp(self):
         super().setUp()
@@ -321,7 +348,7 @@ perform = lambda op: ask(op) if op["node"] == "n1" else {"type": "fail", "error"
         self.finish(self.start_run(), 0, *lines)
         self.finish(self.start("check", "store/latest"), 0, *lines)
         stored = json.loads((self.stored / "verdict.json").read_text())["unchecked"]
-        self.assertLessEqual({"no-cas", "no-failover"}, {entry["code"] for entry in stored})
+        self.assertLessEqual({"no-cas", "no-deletes", "no-failover"}, {entry["code"] for entry in stored})
         self.assertIn('data-testid="unchecked">failover', (self.stored / "report.html").read_text())
 
 

@@ -37,10 +37,10 @@ def reads(history: list[Op]) -> list[Op]:
 
 
 def with_writes(history: list[Op]) -> list[tuple[Op, list[Op]]]:
-    """Each read, with the writes of its key that did not fail."""
+    """Each read, with the writes of its key that did not fail. A write of None is a delete."""
     writes: dict[Any, list[Op]] = {}
     for op in history:
-        if op["f"] != "read" and op["type"] != "fail" and op["value"] is not None:
+        if op["f"] != "read" and op["type"] != "fail" and (op["value"] is not None or op["f"] == "write"):
             writes.setdefault(op["key"], []).append(op)
     return [(read, writes.get(read["key"], [])) for read in reads(history)]
 
@@ -82,7 +82,8 @@ def overwritten(history: list[Op]) -> str:
         sources = [op for op in writes if written(op) == read["result"]]
         for newer in writes:
             if precedes(newer, read) and all(precedes(source, newer) for source in sources):
-                return f"{named(read)} returned {read['result']!r} after {written(newer)} was acknowledged"
+                change = "a delete" if written(newer) is None else written(newer)
+                return f"{named(read)} returned {read['result']!r} after {change} was acknowledged"
     return ""
 
 
