@@ -27,6 +27,8 @@ struct MessageStory {
   std::uint32_t first_sender = kNoOne;  ///< the first that may have
   std::uint32_t failed = kNoOne;        ///< failed to send it
   std::uint32_t reader = kNoOne;        ///< an ok that polled it
+  std::uint32_t first_reader = kNoOne;  ///< the one of those that completed first
+  bool lost = false;                    ///< it has been reported as that
   bool named = false;                   ///< as one that nobody sent
   bool sent = false;                    ///< for certain
   bool acknowledged = false;
@@ -54,6 +56,36 @@ struct LeftOff {
 };
 using LeftOffs = std::map<std::int64_t, std::map<std::uint32_t, LeftOff>>;  ///< by process, by key
 
+/// By key: the last ok that polled it, although perhaps without a record, or kNoOne. A process that has never
+/// assigned anything polls all keys.
+std::vector<std::uint32_t> find_last_polls(const HistoryTable& history, const KafkaHistory& kafka) {
+  std::map<std::int64_t, std::uint32_t> assignments;  // by process
+  std::map<std::uint32_t, std::uint32_t> polls;       // by assignment
+  std::vector<std::uint32_t> last(kafka.keys.size(), kNoOne);
+  const auto note = [&](std::uint32_t key, std::uint32_t poll) {
+    last[key] = last[key] == kNoOne ? poll : std::max(last[key], poll);
+  };
+  for (std::uint32_t i = 0; i < kafka.operations.size(); ++i) {
+    const KafkaOperation& each = kafka.operations[i];
+    std::uint32_t& assignment =
+        assignments.try_emplace(history.process(each.operation.invoke).value(), kNoOne).first->second;
+    if (each.assigns) assignment = i;
+    const bool is_poll = !each.polls.empty() || history.f_text(each.operation.invoke) == "poll";
+    if (each.outcome != OpType::kOk || !is_poll) continue;
+    if (each.whole_log) {
+      note(*each.whole_log, i);
+    } else {
+      polls[assignment] = i;
+    }
+  }
+  for (const auto& [assignment, poll] : polls) {
+    for (std::uint32_t key = 0; assignment == kNoOne && key < last.size(); ++key) note(key, poll);
+    if (assignment == kNoOne) continue;
+    for (const std::uint32_t key : kafka.operations[assignment].assigned) note(key, poll);
+  }
+  return last;
+}
+
 class KafkaRun {
  public:
   KafkaRun(const HistoryTable& history, FinalPolls polls, FindingBuilder& builder)
@@ -75,6 +107,7 @@ class KafkaRun {
     judge_log();
     for (std::uint32_t i = 0; i < kafka_.operations.size(); ++i) judge(i);
     judge_losses();
+    judge_unanswered();
     if (drained_ && !history_.find_name(kFinalReadsInterrupted)) judge_whole_logs();
     judge_cycle();
     return std::move(*this).conclude();
@@ -82,6 +115,12 @@ class KafkaRun {
 
  private:
   [[nodiscard]] const KafkaOperation& at(std::uint32_t number) const { return kafka_.operations[number]; }
+
+  /// Either may be kNoOne.
+  [[nodiscard]] std::uint32_t first_to_complete(std::uint32_t a, std::uint32_t b) const {
+    if (a == kNoOne || b == kNoOne) return std::min(a, b);
+    return at(a).operation.complete < at(b).operation.complete ? a : b;
+  }
 
   void tell_stories() {
     for (std::uint32_t i = 0; i < kafka_.operations.size(); ++i) {
@@ -101,6 +140,7 @@ class KafkaRun {
       for (const KafkaRecord& record : operation.polls) {
         MessageStory& story = stories_[record.message];
         if (ok && story.reader == kNoOne) story.reader = i;
+        if (ok) story.first_reader = first_to_complete(story.first_reader, i);
         any_polled_ = true;
       }
     }
@@ -302,7 +342,7 @@ class KafkaRun {
       if (best == kNoOne || *stories_[best].first < *stories_[i].first) best = i;
     }
     for (std::uint32_t i = 0; i < stories_.size(); ++i) {
-      const MessageStory& story = stories_[i];
+      MessageStory& story = stories_[i];
       if (story.reader != kNoOne) continue;
       const std::uint32_t key = kafka_.messages[i].key;
       if (story.acknowledged) {
@@ -312,12 +352,79 @@ class KafkaRun {
       if (!story.sent || !story.first || farthest[key] == kNoOne) continue;
       const MessageStory& seen = stories_[farthest[key]];
       if (story.last > *seen.first) continue;
+      story.lost = true;
       accuse("lost-write", key,
              {step(story.sender, fmt::format("sent it at offset {}", story.last)),
               step(seen.reader, fmt::format("polled offset {}", *seen.first))},
              fmt::format("{} was sent to key {} at offset {} and never polled, though offset {} was polled",
                          text(i), kafka_.keys[key], story.last, *seen.first));
     }
+  }
+
+  /// Whether an ok has polled the message, and only one operation can have sent it.
+  [[nodiscard]] bool proves_commit(std::uint32_t message) const {
+    const MessageStory& story = stories_[message];
+    return story.reader != kNoOne && story.sender != kNoOne && !story.sent_twice;
+  }
+
+  /// For each key: if a message was in its log when the operation `since` began, `poll` was past that
+  /// message.
+  struct Reach {
+    std::uint32_t since = kNoOne;
+    std::uint32_t poll = kNoOne;
+  };
+  [[nodiscard]] std::vector<Reach> find_reaches() const {
+    std::vector<Reach> reaches(kafka_.keys.size());
+    const auto reach = [&](std::uint32_t key, std::uint32_t since, std::uint32_t poll) {
+      if (reaches[key].since == kNoOne || reaches[key].since < since) reaches[key] = {since, poll};
+    };
+    for (std::uint32_t i = 0; i < stories_.size(); ++i) {
+      if (proves_commit(i)) reach(kafka_.messages[i].key, stories_[i].sender, stories_[i].reader);
+    }
+    if (!drained_ || history_.find_name(kFinalReadsInterrupted)) return reaches;
+    const std::vector<std::uint32_t> last_polls = find_last_polls(history_, kafka_);
+    for (std::uint32_t key = 0; key < last_polls.size(); ++key) {
+      if (last_polls[key] != kNoOne) reach(key, last_polls[key], last_polls[key]);
+    }
+    return reaches;
+  }
+
+  /// A transaction of unknown outcome is whole or absent. Without offsets, only time says where its messages
+  /// are: all were in their logs when a poll first returned one of them.
+  void judge_unanswered() {
+    const std::vector<Reach> reaches = find_reaches();
+    for (std::uint32_t i = 0; i < kafka_.operations.size(); ++i) {
+      if (at(i).outcome != OpType::kInfo) continue;
+      std::uint32_t proof = kNoOne;
+      for (const KafkaRecord& record : at(i).sends) {
+        if (proves_commit(record.message))
+          proof = first_to_complete(proof, stories_[record.message].first_reader);
+      }
+      if (proof == kNoOne) continue;
+      std::map<std::uint32_t, std::uint32_t> past;  // by key: who polled a later send of this transaction
+      for (auto record = at(i).sends.rbegin(); record != at(i).sends.rend(); ++record) {
+        const Reach& reach = reaches[record->key];
+        if (proves_commit(record->message)) {
+          past[record->key] = stories_[record->message].reader;
+        } else if (past.contains(record->key)) {
+          accuse_torn(i, *record, proof, past[record->key]);
+        } else if (reach.since != kNoOne && at(proof).operation.complete < at(reach.since).operation.invoke) {
+          accuse_torn(i, *record, proof, reach.poll);
+        }
+      }
+    }
+  }
+
+  void accuse_torn(std::uint32_t sender, const KafkaRecord& record, std::uint32_t proof, std::uint32_t poll) {
+    MessageStory& story = stories_[record.message];
+    if (story.reader != kNoOne || story.acknowledged || std::exchange(story.lost, true)) return;
+    std::vector<WitnessStep> steps = {step(sender, "sent it in a transaction whose outcome is unknown"),
+                                      step(proof, "polled another message of that transaction")};
+    if (poll != proof) steps.push_back(step(poll, "polled the key, and did not find it"));
+    accuse(
+        "lost-write", record.key, std::move(steps),
+        fmt::format("{} was sent to key {} and never polled, though another message of its transaction was",
+                    text(record.message), kafka_.keys[record.key]));
   }
 
   /// A message that one node still has, or that was polled before it was lost, passes all other rules.

@@ -7,7 +7,9 @@
 //   inconsistent-offsets   one offset of a key, two values;
 //   duplicate              one value at two offsets;
 //   lost-write             sent for certain, at an offset below one that an ok polled, and polled by no ok;
-//                          when drained, also one that a node's last poll of the whole log lacks;
+//                          when drained, also one that a node's last poll of the whole log lacks; also
+//                          a part of a transaction of unknown outcome, of which another part was polled, if
+//                          an ok polled what was sent to the key later, or, when drained, polled it later;
 //   G1a                    an ok polled what had failed to be sent;
 //   G1c                    committed transactions polled each other's messages in a cycle;
 //   unexpected             polled, and nobody had begun to send it;

@@ -21,8 +21,9 @@
 namespace ordeal::testing {
 namespace {
 
-Finding judge_kafka(const History& history) {
-  return make_kafka_log_checker(FinalPolls::kNotPromised)->check(history, {});
+Finding judge_kafka(const History& history, bool drained = false) {
+  return make_kafka_log_checker(drained ? FinalPolls::kOfEverything : FinalPolls::kNotPromised)
+      ->check(history, {});
 }
 
 /// A message as an operation told it.
@@ -42,7 +43,8 @@ struct ToldOperation {
 /// The rules as they are said, pair by pair.
 class KafkaByDefinition {
  public:
-  explicit KafkaByDefinition(const std::vector<ToldOperation>& operations) : operations_(operations) {
+  KafkaByDefinition(const std::vector<ToldOperation>& operations, bool drained)
+      : operations_(operations), drained_(drained) {
     for (const ToldOperation& operation : operations) {
       if (committed(operation)) enter(operation.sends);
       enter(operation.polls);
@@ -136,11 +138,50 @@ class KafkaByDefinition {
     }
     counts_["unseen"] += acknowledged && !polled;
     const auto offsets = offsets_.find(message);
-    if (polled || !certain || offsets == offsets_.end()) return;
-    counts_["lost-write"] += std::any_of(offsets_.begin(), offsets_.end(), [&](const auto& other) {
+    if (polled || !certain) return;
+    const auto lies_behind = [&](const auto& other) {
       return other.first.first == message.first && ok_polled(other.first) &&
              *offsets->second.rbegin() <= *other.second.begin();
-    });
+    };
+    const auto tears = [&](const ToldOperation& operation) { return is_torn(operation, message); };
+    counts_["lost-write"] += (offsets != offsets_.end() && std::ranges::any_of(offsets_, lies_behind)) ||
+                             (!acknowledged && std::ranges::any_of(operations_, tears));
+  }
+
+  /// Whether exactly one operation may have sent it.
+  bool has_one_sender(const Message& sent) const {
+    return std::ranges::count_if(operations_, [&](const ToldOperation& operation) {
+             return operation.outcome != OpType::kFail && sends(operation, sent);
+           }) == 1;
+  }
+  bool has_assigned(std::size_t number, int key) const {
+    for (std::size_t i = number; i-- > 0;) {
+      if (operations_[i].process == operations_[number].process && operations_[i].assigned)
+        return operations_[i].assigned->contains(key);
+    }
+    return true;
+  }
+  /// Whether a poll shows that this transaction committed, and a poll should then have found `missing`.
+  bool is_torn(const ToldOperation& txn, const Message& missing) const {
+    if (txn.outcome != OpType::kInfo || !sends(txn, missing)) return false;
+    const auto is_proof = [&](const Told& told) {
+      return has_one_sender(message(told)) && ok_polled(message(told));
+    };
+    const auto lies_behind = [&](const Told& told) { return told.key == missing.first && is_proof(told); };
+    const auto own = std::ranges::find(txn.sends, missing, message);
+    if (std::any_of(own, txn.sends.end(), lies_behind)) return true;
+    bool has_committed = false;
+    for (std::size_t i = 0; i < operations_.size(); ++i) {
+      const ToldOperation& later = operations_[i];
+      const bool polls = later.outcome == OpType::kOk && !later.polls.empty();
+      if (has_committed && drained_ && polls && has_assigned(i, missing.first)) return true;
+      if (has_committed && later.outcome != OpType::kFail && std::ranges::any_of(later.sends, lies_behind))
+        return true;
+      has_committed |= polls && std::ranges::any_of(later.polls, [&](const Told& told) {
+                         return sends(txn, message(told)) && is_proof(told);
+                       });
+    }
+    return false;
   }
 
   std::optional<std::int64_t> place(const Told& told) const {
@@ -190,6 +231,7 @@ class KafkaByDefinition {
   }
 
   const std::vector<ToldOperation>& operations_;
+  const bool drained_;
   std::map<std::pair<int, std::int64_t>, std::set<int>> at_;
   std::map<Message, std::set<std::int64_t>> offsets_;
   std::map<std::string, std::int64_t> counts_;
@@ -337,13 +379,14 @@ TEST(KafkaAgainstDefinition, AgreesOnRandomHistories) {
     const std::vector<ToldOperation> told = RandomKafka(Rng(range.seed).split("history", i)).tell();
     const History history = write_down(told);
     ASSERT_TRUE(check_well_formed(history).ok());
-    const Finding finding = judge_kafka(history);
+    const bool drained = i % 2 == 1;
+    const Finding finding = judge_kafka(history, drained);
     bool violated = false;
-    for (const auto& [name, number] : KafkaByDefinition(told).count()) {
+    for (const auto& [name, number] : KafkaByDefinition(told, drained).count()) {
       ASSERT_EQ(figure(finding, name), number) << name << ", seed " << range.seed << ", history " << i << '\n'
                                                << print_jsonl(history);
       seen[name] += number > 0 ? 1 : 0;
-      violated |= number > 0 && name != "unseen" && name != "int-send-skip";
+      violated |= number > 0 && (drained || name != "unseen") && name != "int-send-skip";
     }
     ASSERT_EQ(finding.verdict == Verdict::kInvalid, violated);
     ASSERT_TRUE(::ordeal::testing::has_its_codes(finding)) << finding.why;

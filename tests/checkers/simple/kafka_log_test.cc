@@ -150,6 +150,47 @@ TEST(KafkaLog, AbortedAndUnexpectedReads) {
   EXPECT_EQ(finding.witnesses.at(1).stuck.at(0).invoke, invented);
 }
 
+/// A transaction without an answer has sent 10 to key 1 and 20 to key 2. Process 1 polls these keys.
+Kafka timed_out_transaction(Value::List assigned = {1, 2}) {
+  Kafka kafka;
+  kafka.info(0, "txn", {Kafka::send(1, 10), Kafka::send(2, 20)});
+  kafka.ok(1, "assign", std::move(assigned));
+  return kafka;
+}
+
+TEST(KafkaLog, ATransactionThatTimedOutIsWholeOrAbsent) {
+  for (const int parts : {0, 1, 2}) {
+    Kafka kafka = timed_out_transaction();
+    kafka.ok(2, "send", {Kafka::send(2, 5, 21)});
+    if (parts > 0) kafka.ok(1, "poll", {Kafka::poll("2", {{0, 20}})});
+    if (parts > 1) kafka.ok(1, "poll", {Kafka::poll("1", {{0, 10}})});
+    kafka.ok(1, "poll", {Kafka::poll("2", {{5, 21}})});
+    const Finding finding = check_kafka(kafka.history(), FinalPolls::kOfEverything);
+    EXPECT_EQ(figure(finding, "lost-write"), parts == 1 ? 1 : 0) << parts;
+    EXPECT_EQ(check_kafka(kafka.history()).verdict, Verdict::kValid) << parts;
+  }
+}
+
+TEST(KafkaLog, ATransactionMayCommitAfterTheLastPollOfOneOfItsKeys) {
+  for (const bool polls_again : {false, true}) {
+    Kafka kafka = timed_out_transaction({2});
+    kafka.ok(2, "assign", {1});
+    kafka.ok(2, "poll", {Kafka::poll("1", {})});
+    kafka.ok(1, "poll", {Kafka::poll("2", {{0, 20}})});
+    kafka.ok(polls_again ? 2 : 1, "poll", {Kafka::poll("1", {})});
+    EXPECT_EQ(check_kafka(kafka.history(), FinalPolls::kOfEverything).verdict,
+              polls_again ? Verdict::kInvalid : Verdict::kValid);
+  }
+}
+
+TEST(KafkaLog, AMessageThatWasSentAfterTheCommitShowsATornTransaction) {
+  Kafka kafka = timed_out_transaction();
+  const std::size_t part = kafka.ok(1, "poll", {Kafka::poll("2", {{0, 20}})});
+  kafka.ok(2, "send", {Kafka::send(1, 3, 11)});
+  const std::size_t beyond = kafka.ok(1, "poll", {Kafka::poll("1", {{3, 11}})});
+  expect_only(kafka, "lost-write", {0, part, beyond});
+}
+
 TEST(KafkaLog, PrecommittedRead) {
   Kafka kafka;
   const std::size_t own = kafka.ok(0, "txn", {Kafka::send(1, 0, 10), Kafka::poll("1", {{0, 10}})});
