@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <limits>
 #include <map>
 #include <optional>
@@ -137,6 +138,14 @@ class EllePrinter {
     note_left_out(nemesis_, "nemesis events were", printed->notes);
     note_left_out(mismatches_, "failed compare-and-sets saw a different value, and this fact was",
                   printed->notes);
+    const auto deletes = [](const Op& op) {
+      return op.type == OpType::kInvoke && op.f == "write" && op.value.is_nil();
+    };
+    if (std::ranges::any_of(history, deletes))
+      printed->notes.emplace_back(
+          "the history has deletes. Elle takes each read of nil for the initial state, so it may report "
+          "false "
+          "anomalies");
     note_left_out(unknown_,
                   "compare-and-sets have an unknown outcome, and the values that they may have seen were",
                   printed->notes);

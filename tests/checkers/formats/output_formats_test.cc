@@ -348,6 +348,13 @@ TEST(ElleEdn, ACasThatFailedIsAReadOfWhatItMet) {
                           "seen were left out"));
 }
 
+TEST(ElleEdn, WarnsOfDeletes) {
+  HistoryBuilder history{Value("r1")};
+  history.invoke(1, "write", Value());
+  EXPECT_THAT(print_history(history.history(), OutputFormat::kElleEdn)->notes,
+              ::testing::Contains(::testing::HasSubstr("has deletes")));
+}
+
 TEST(ElleEdn, NamesTheOperationThatIsNoTransaction) {
   HistoryBuilder history{Value()};
   history.invoke(1, "enqueue", 5);
