@@ -187,7 +187,7 @@ std::vector<Unchecked> unchecked_by_fitting(const Plan& asked, const RealEvidenc
     if (const auto unsent = operations_left_out(fitted.workload); !unsent.empty())
       unchecked.push_back(
           {"operations-left-out",
-           fmt::format("{}, because the client program lacks them, or the plan does not ask for them",
+           fmt::format("the operations that the client program lacks, or that the plan leaves out: {}",
                        fmt::join(unsent, ", "))});
   }
   if (system_kind(fitted).has_folder && fitted.workload.name == "register" && !fitted.system.deletes)

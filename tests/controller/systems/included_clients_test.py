@@ -75,7 +75,7 @@ class Short(TemplateTest):
         (self.top / "plan.yaml").write_text(json.dumps({**PLAN, "workload": workload, "load": load}))
         self.finish(self.start_run("--no-control"), 1, "Stalled watch")
         unchecked = json.loads((self.stored / "verdict.json").read_text())["unchecked"]
-        self.assertIn("compact,", {each["code"]: each["text"] for each in unchecked}["operations-left-out"])
+        self.assertIn("compact", {each["code"]: each["text"] for each in unchecked}["operations-left-out"])
 
 
 class Long(TemplateTest):
