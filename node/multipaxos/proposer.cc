@@ -269,10 +269,9 @@ void Core::sync_peers() {
     // One that is new gets the benefit of the doubt: it counts as heard from now.
     proposing_->peers.try_emplace(node, chosen() + 1, clock());
   }
-  const auto gone = std::erase_if(proposing_->peers, [&](const auto& peer) {
+  std::erase_if(proposing_->peers, [&](const auto& peer) {
     return !std::binary_search(wanted.begin(), wanted.end(), peer.first);
   });
-  if (gone > 0) restart_rounds();
 }
 
 bool Core::recently_active(const Peer& peer) const {

@@ -51,8 +51,12 @@ void Core::confirm_rounds() {
     const LogIndex next = lead.rounds.front().index + 1;
     // Who that was is forgotten when the slot is compacted.
     if (next <= slots_.start().index) return restart_rounds();
-    if (quorum_reached(slots_.eras().at(next), std::uint64_t{0}, answered) < lead.rounds.front().round)
+    const Members& asked = slots_.eras().at(next);
+    if (quorum_reached(asked, std::uint64_t{0}, answered) < lead.rounds.front().round) {
+      // Voters that were removed or replaced since may never answer.
+      if (asked != members()) restart_rounds();
       return;
+    }
     ReadRound confirmed = std::move(lead.rounds.front());
     lead.rounds.pop_front();
     make_ready(std::move(confirmed.reads), confirmed.index);
@@ -60,7 +64,6 @@ void Core::confirm_rounds() {
 }
 
 void Core::restart_rounds() {
-  // The answers that they wait for may be those of nodes that are no longer asked.
   for (ReadRound& round : std::exchange(proposing_->rounds, {}))
     std::move(round.reads.begin(), round.reads.end(), std::back_inserter(proposing_->arrived_reads));
 }

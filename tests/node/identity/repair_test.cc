@@ -312,5 +312,49 @@ TEST_F(RaftRepair, AVoteForOneFolderIsNoVoteForTheNext) {
   EXPECT_TRUE(is_granted(FolderId(11)));
 }
 
+using MultiPaxosRepair = Repair<WithMultiPaxos>;
+
+template <class Body>
+bool carries(const node_testing::InFlight& message) {
+  const Parcel parcel = decode_parcel(message.payload).value();
+  const auto* envelope = std::get_if<Envelope>(&parcel);
+  const auto decoded = envelope == nullptr ? std::nullopt : multipaxos::decode_message(envelope->body);
+  return decoded && std::holds_alternative<Body>(decoded->body);
+}
+
+/// Lets the nodes work for one heartbeat, while the network loses some messages.
+void beat_without(multipaxos::testing::Cluster& cluster,
+                  const std::function<bool(const node_testing::InFlight&)>& is_lost) {
+  cluster.skip(milliseconds(100));
+  for (auto& [id, host] : cluster.hosts()) cluster.step(id.value());
+  for (bool is_busy = true; is_busy;) {
+    cluster.drop_if(is_lost);
+    is_busy = cluster.deliver_if([](const auto&) { return true; }) > 0;
+    for (auto& [id, host] : cluster.hosts()) {
+      while (cluster.sync(id.value()) || cluster.report(id.value())) is_busy = true;
+    }
+  }
+}
+
+TEST_F(MultiPaxosRepair, AReadDoesNotWaitForVotersThatWereReplaced) {
+  // A compaction would also start the read again, so this cluster has none.
+  const auto tweak = [](multipaxos::MultiPaxosConfig& config) { config.peers = config.voters; };
+  auto& cluster = cluster_.emplace(Cluster::Options{.tweak = tweak});
+  cluster.settle();
+  cluster.elect(1);
+  cluster.wipe(2);
+  const RequestId read = cluster.read(1);
+  for (int beats = 0; beats < 8; ++beats) {
+    beat_without(cluster, [](const auto& message) {
+      return message.from == NodeId(3) && carries<multipaxos::HeartbeatReply>(message);
+    });
+  }
+  ASSERT_TRUE(votes(2));
+  cluster.wipe(3);
+  cluster.elapse(kAWhile);
+  const auto outcome = cluster.host(1).outcome(read);
+  EXPECT_TRUE(outcome && !outcome->refused);
+}
+
 }  // namespace
 }  // namespace ordeal
