@@ -10,6 +10,7 @@ namespace {
 
 constexpr const char* kRevisionsBucket = "b1";
 constexpr std::size_t kRecentChangesMax = 32;
+constexpr std::uint32_t kLastPollsMax = 3;
 
 struct WeightedOperation {
   std::string_view f;
@@ -44,7 +45,7 @@ const Value& item_at(const Value& value, std::size_t position) {
   return position < items_in(value).size() ? items_in(value)[position] : nil;
 }
 std::int64_t revision_in(const Value& value) {
-  return value.as_int() != nullptr ? std::clamp<std::int64_t>(*value.as_int(), 0, INT64_MAX / 16) : 0;
+  return value.as_int() != nullptr ? std::clamp<std::int64_t>(*value.as_int(), 0, INT64_MAX - 2) : 0;
 }
 
 }  // namespace
@@ -222,9 +223,12 @@ void RevisionsWorkload::learn(const Value& key, std::int64_t revision, bool is_d
 }
 
 std::optional<Op> RevisionsWorkload::next_closing(ProcessId process) {
-  const auto taken = watches_.extract(process);
-  if (taken.empty()) return std::nullopt;
-  const Watch& watch = taken.mapped();
+  const auto found = watches_.find(process);
+  if (found == watches_.end() || found->second.last_polls == kLastPollsMax) return std::nullopt;
+  Watch& watch = found->second;
+  // An answer ends the watch, so only a poll that failed is repeated.
+  ++watch.last_polls;
+  watch.polls_left = 1;
   std::int64_t last = 0;
   for (std::size_t i = watch.first; i < watch.end; ++i) last = std::max(last, known_[names_[i]].revision);
   if (last < watch.next) return std::nullopt;

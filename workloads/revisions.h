@@ -73,6 +73,7 @@ class RevisionsWorkload : public Workload {
     std::size_t end = 0;
     std::int64_t next = 0;  ///< the first revision that it has not shown; 0: it is being opened
     std::uint64_t polls_left = 0;
+    std::uint32_t last_polls = 0;  ///< asked for after the load
     NodeId node = kNoNode;
   };
 

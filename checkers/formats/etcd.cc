@@ -10,6 +10,7 @@
 
 #include "checkers/formats/etcd_record.h"
 #include "checkers/formats/foreign_ops.h"
+#include "checkers/formats/formats.h"
 #include "checkers/formats/json_objects.h"
 
 namespace ordeal {
@@ -50,8 +51,7 @@ Value::List bounds_of(const EtcdRange& range) {
 Value entries_of(const std::vector<EtcdKeyValue>& found, bool keys_only = false) {
   Value::List entries;
   for (const EtcdKeyValue& each : found) {
-    entries.emplace_back(keys_only ? Value::List{each.key, each.revision}
-                                   : Value::List{each.key, each.value, each.revision});
+    entries.emplace_back(Value::List{each.key, keys_only ? Value(true) : each.value, each.revision});
   }
   return entries;
 }
@@ -234,13 +234,16 @@ class EtcdReader {
  private:
   Status read_file(const NamedBytes& file, bool named) {
     const std::string prefix = named ? file.name + ": " : "";
-    JsonObjects objects(file.bytes);
+    const bool has_watches = is_named(file.name, "watch.json");
+    if (has_watches && file.bytes.empty())
+      return invalid_argument(file.name + " is empty. Copy the report again, or remove that file");
+    JsonObjects objects(after_byte_order_mark(file.bytes));
     while (true) {
       Result<std::optional<JsonObject>> object = objects.next();
       if (!object.ok()) return invalid_argument(prefix + object.error().message);
       if (!*object) return {};
       const std::string place = fmt::format("{}line {}", prefix, (*object)->line);
-      if (is_named(file.name, "watch.json")) {
+      if (has_watches) {
         Result<EtcdWatch> watch = read_etcd_watch((*object)->members);
         if (!watch.ok()) return invalid_argument(fmt::format("{}: {}", place, watch.error().message));
         watches_.push_back(*std::move(watch));

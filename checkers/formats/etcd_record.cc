@@ -48,6 +48,7 @@ class RecordReader {
   Result<EtcdWatch> read_watch() {
     const Value whole(members_);
     const Value& request = object(whole, "Request");
+    if (whole.find("Responses") == nullptr) fail("Responses", nil_, "an array");
     EtcdWatch watch{text(request, "Key"), flag(request, "WithPrefix"), integer(request, "Revision"), {}};
     for (const Value& each : list(whole, "Responses")) {
       watch.responses.push_back({.events = {},

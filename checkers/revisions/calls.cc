@@ -37,10 +37,11 @@ struct Form {
 
 constexpr std::string_view kReadResult = "[REVISION, [[KEY, VALUE, REVISION], ...]]";
 constexpr std::array kForms = {
-    Form{"put", Verb::kPut, CallKind::kTransaction, "[KEY, VALUE]", "a revision"},
-    Form{"delete", Verb::kDelete, CallKind::kTransaction, "a key", "[REVISION, 0, 1 or null]"},
-    Form{"get", Verb::kGet, CallKind::kTransaction, "a key", kReadResult},
-    Form{"stale-get", Verb::kStaleGet, CallKind::kStaleGet, "a key", kReadResult},
+    Form{"put", Verb::kPut, CallKind::kTransaction, "[KEY, VALUE] with a string as the key",
+         "a revision from 1"},
+    Form{"delete", Verb::kDelete, CallKind::kTransaction, "a key as a string", "[REVISION, 0, 1 or null]"},
+    Form{"get", Verb::kGet, CallKind::kTransaction, "a key as a string", kReadResult},
+    Form{"stale-get", Verb::kStaleGet, CallKind::kStaleGet, "a key as a string", kReadResult},
     Form{"range", Verb::kRange, CallKind::kTransaction, "[FIRST, END, LIMIT]", kReadResult},
     Form{"range-at", Verb::kRangeAt, CallKind::kRangeAt, "[FIRST, END, LIMIT, REVISION]", kReadResult},
     Form{"transaction", Verb::kTransaction, CallKind::kTransaction,
@@ -51,18 +52,18 @@ constexpr std::array kForms = {
     Form{"poll", Verb::kPoll, CallKind::kPoll, "null or a revision",
          "[PROGRESS or null, [[KEY, VALUE, REVISION], ...]]"},
     Form{"compact", Verb::kCompact, CallKind::kCompact, "a revision", ""},
-    Form{"expire", Verb::kExpire, CallKind::kOther, "a key", ""},
+    Form{"expire", Verb::kExpire, CallKind::kOther, "a key as a string", ""},
     Form{"defragment", Verb::kOther, CallKind::kOther, "", ""},
     Form{"ping", Verb::kOther, CallKind::kOther, "", ""},
 };
 
-bool take_number(Cell cell, std::int64_t& number) {
+/// A timestamp in nanoseconds is too large to be in the cell itself.
+bool take_number(const ValuePool& pool, Cell cell, std::int64_t& number) {
   number = static_cast<std::int64_t>(ValuePool::small_integer(cell));
+  if (number >= 0 || cell.is_nil()) return number >= 0;
+  const Value large = pool.value(cell);
+  if (large.as_int() != nullptr && *large.as_int() < INT64_MAX - 1) number = *large.as_int();
   return number >= 0;
-}
-
-bool take_number_or_nil(Cell cell, std::int64_t& number) {
-  return take_number(cell, number) || cell.is_nil();
 }
 static_assert(static_cast<std::int64_t>(UINT64_MAX) == kNoRevision);
 
@@ -85,6 +86,7 @@ class Bucket::Reader {
     if (form->verb != Verb::kTransaction) call_.steps[2] = call_.steps[3] = step_count();
     if (outcome == OpType::kOk && !take_result(form->verb, history_.value(row.complete)))
       return wrong(row.complete, form->result);
+    if (call_.revision == 0 && bucket_.changed(call_)) return wrong(row.complete, "a revision from 1");
     shown_ = std::max(shown_, call_.revision);
     if (shown_ > floor_) replies_.emplace(row.complete, shown_, call_id());
     bucket_.calls_.push_back(call_);
@@ -147,7 +149,7 @@ class Bucket::Reader {
 
   bool take_put(Items parts) {
     Step& step = add_step(StepKind::kPut);
-    if (parts.size() != 2 || parts[1].is_nil()) return false;
+    if (parts.size() != 2 || parts[1].is_nil() || parts[1] == bucket_.hidden_value_) return false;
     step.value = parts[1];
     return take_key(parts[0], step.key);
   }
@@ -238,6 +240,13 @@ class Bucket::Reader {
     return true;
   }
 
+  bool take_number(Cell cell, std::int64_t& number) const {
+    return revisions::take_number(pool_, cell, number);
+  }
+  bool take_number_or_nil(Cell cell, std::int64_t& number) const {
+    return take_number(cell, number) || cell.is_nil();
+  }
+
   bool take_key(Cell cell, KeyId& key) {
     if (!pool_.as_string(cell)) return false;
     key = bucket_.keys_.number(cell.bits);
@@ -250,8 +259,8 @@ class Bucket::Reader {
   [[nodiscard]] CallId call_id() const { return static_cast<CallId>(bucket_.calls_.size()); }
 
   [[nodiscard]] Error wrong(std::uint32_t position, std::string_view expected) const {
-    return invalid_argument(fmt::format("operation {}, {}: expected {}, found {}. Keys must be strings",
-                                        history_.number(position), history_.f_text(position), expected,
+    return invalid_argument(fmt::format("operation {}, {}: expected {}, found {}", history_.number(position),
+                                        history_.f_text(position), expected,
                                         to_text(pool_.value(history_.value(position)))));
   }
   [[nodiscard]] Error unknown_operation(std::uint32_t position) const {
@@ -290,11 +299,11 @@ Status Bucket::read(const std::vector<OperationRow>& operations) {
 std::optional<Entry> Bucket::parse_entry(Cell cell) const {
   const std::span<const Cell> parts = history_.pool().as_list(cell).value_or(std::span<const Cell>());
   Entry entry;
-  if (parts.size() < 2 || parts.size() > 3 || !history_.pool().as_string(parts.front()) ||
-      !take_number(parts.back(), entry.revision) || entry.revision == 0)
+  if (parts.size() != 3 || !history_.pool().as_string(parts[0]) ||
+      !take_number(history_.pool(), parts[2], entry.revision) || entry.revision == 0)
     return std::nullopt;
-  entry.key = keys_.number(parts.front().bits);
-  entry.hides_value = parts.size() == 2;
+  entry.key = keys_.number(parts[0].bits);
+  entry.hides_value = parts[1] == hidden_value_;
   if (!entry.hides_value) entry.value = parts[1];
   recent_[cell.bits / 8 % kRecentEntries] = {cell, entry};
   return entry;

@@ -138,6 +138,7 @@ class Bucket {
   void sort_keys();
 
   const HistoryTable& history_;
+  const Cell hidden_value_ = history_.pool().find(true).value_or(Cell());
   std::vector<Call> calls_;
   std::vector<Step> steps_;
   std::vector<SeenEntry> seen_;

@@ -25,8 +25,16 @@ class LeaseCheck {
     if (!std::ranges::all_of(operations, [&](const OperationRow& each) { return sort_in(each); })) return;
     if (grant_ == nullptr) return;
     builder_.add("leases", 1);
-    std::ignore = std::ranges::any_of(gone_, [&](const OperationRow* each) { return is_early(*each); });
-    std::ignore = std::ranges::any_of(there_, [&](const OperationRow* each) { return is_late(*each); });
+    end_ = first_end();
+    const auto is_revived = [&](const Term& term) {
+      return follows_end(*term.operation, "renewed the lease");
+    };
+    const auto is_back = [&](const OperationRow* each) { return follows_end(*each, "found the key"); };
+    const bool is_accused =
+        std::ranges::any_of(gone_, [&](const OperationRow* each) { return is_early(*each); }) ||
+        std::ranges::any_of(terms_, is_revived) || std::ranges::any_of(there_, is_back) ||
+        std::ranges::any_of(there_, [&](const OperationRow* each) { return is_late(*each); });
+    if (!is_accused && end_ == nullptr) builder_.add("unended", 1);
   }
 
  private:
@@ -42,19 +50,22 @@ class LeaseCheck {
     const OpType outcome = outcome_of(history_, operation);
     if (outcome == OpType::kFail || f == "ping") return true;
     if (f == "revoke") revokes_.push_back(&operation);
-    if (f == "grant" || f == "renew") extensions_.push_back(&operation);
+    if (outcome == OpType::kInfo && (f == "grant" || f == "renew")) extensions_.push_back(&operation);
     if (outcome != OpType::kOk || f == "revoke") return true;
     const Cell result = history_.value(operation.complete);
+    const std::uint64_t ms = ValuePool::small_integer(result);
     if (f != "grant" && result.is_nil()) {
       gone_.push_back(&operation);
-    } else if (f == "read") {
+    } else if (f == "read" && ms == 1) {
       there_.push_back(&operation);
-    } else if (const std::uint64_t ms = ValuePool::small_integer(result); ms <= INT32_MAX) {
+    } else if (f != "read" && ms <= INT32_MAX) {
+      extensions_.push_back(&operation);
       if (f == "grant") grant_ = &operation;
       terms_.push_back({&operation, milliseconds(static_cast<std::int64_t>(ms))});
     } else {
-      builder_.give_up(fmt::format("operation {}, {}: expected the lease's time in milliseconds, found {}",
+      builder_.give_up(fmt::format("operation {}, {}: expected {}, found {}",
                                    history_.number(operation.complete), f,
+                                   f == "read" ? "1 or null" : "the lease's time in milliseconds",
                                    to_text(result_of(history_, operation))));
       return false;
     }
@@ -81,16 +92,31 @@ class LeaseCheck {
     return false;
   }
 
-  bool is_late(const OperationRow& there) {
-    for (const OperationRow* revoke : revokes_) {
-      const bool was_revoked =
-          outcome_of(history_, *revoke) == OpType::kOk && revoke->invoke > grant_->complete;
-      if (!was_revoked || revoke->complete > there.invoke) continue;
-      accuse(builder_, "revoked-key-stays",
-             {context(*revoke, "revoked the lease"), step_by(history_, there, "found the key")},
-             "a key was still there after its lease had been revoked");
-      return true;
+  /// The revocation, or the read that found the key gone, that was answered first.
+  [[nodiscard]] const OperationRow* first_end() const {
+    const OperationRow* first = nullptr;
+    for (const std::vector<const OperationRow*>* operations : {&revokes_, &gone_}) {
+      for (const OperationRow* each : *operations) {
+        const bool ends = outcome_of(history_, *each) == OpType::kOk && each->invoke > grant_->complete &&
+                          history_.f_text(each->invoke) != "renew";
+        if (ends && (first == nullptr || each->complete < first->complete)) first = each;
+      }
     }
+    return first;
+  }
+
+  bool follows_end(const OperationRow& operation, std::string_view what) {
+    if (end_ == nullptr || operation.invoke < end_->complete) return false;
+    const bool was_revoked = history_.f_text(end_->invoke) == "revoke";
+    accuse(builder_, "lease-revived",
+           {context(*end_, was_revoked ? "revoked the lease" : "found the key gone"),
+            step_by(history_, operation, what)},
+           fmt::format("a client {} after {}", what,
+                       was_revoked ? "the lease had been revoked" : "the key had gone"));
+    return true;
+  }
+
+  bool is_late(const OperationRow& there) {
     const std::optional<Duration> unused = time_unused(there);
     const Duration ttl = std::ranges::max(terms_, {}, &Term::ttl).ttl;
     if (!unused || *unused <= ttl * kLeaseLifetimesMax + kLeaseLateBy) return false;
@@ -133,6 +159,7 @@ class LeaseCheck {
   const std::vector<FaultTime>& clock_faults_;
   FindingBuilder& builder_;
   const OperationRow* grant_ = nullptr;
+  const OperationRow* end_ = nullptr;
   std::vector<Term> terms_;
   std::vector<const OperationRow*> extensions_;  ///< grants and renewals that may have happened
   std::vector<const OperationRow*> revokes_;     ///< that may have happened
@@ -155,6 +182,10 @@ std::string check_leases(const HistoryTable& history, const Budget& budget, Find
              [&](const std::vector<OperationRow>& operations) {
                LeaseCheck(history, quiet, faults, builder).check(operations);
              });
+  if (const std::int64_t count = builder.figure("unended"); count > 0)
+    builder.leave_unchecked(
+        "leases-unended",
+        fmt::format("whether {} of the leases ever end, because no read found their keys gone", count));
   return fmt::format("none of {} leases ended early, or kept its key for too long", builder.figure("leases"));
 }
 

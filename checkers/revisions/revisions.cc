@@ -27,11 +27,19 @@ void check_real_time(const Bucket& bucket, FindingBuilder& builder) {
   }
 }
 
-/// Returns the claims that the known changes contradict.
-std::vector<Claim> check_replies(const Bucket& bucket, const ChangeLog& log, FindingBuilder& builder) {
+/// Returns the claims that the known changes contradict. Gives up when the budget is spent, and returns those
+/// so far.
+std::vector<Claim> check_replies(const Bucket& bucket, const ChangeLog& log, const Budget& budget,
+                                 FindingBuilder& builder) {
+  constexpr std::uint64_t kBytesOfClaim = 512;  // with its share of the search
   std::vector<Claim> contradicted;
   std::vector<Claim> claims;
   for (CallId id = 0; id < bucket.calls().size(); ++id) {
+    if (contradicted.size() > budget.bytes_max / kBytesOfClaim || (id % 256 == 255 && budget.stopped())) {
+      builder.give_up(fmt::format("the check reached its limit of time or memory at operation {}",
+                                  bucket.history().number(bucket.calls()[id].row.invoke)));
+      break;
+    }
     claims.clear();
     if (const std::string problem = add_claims(bucket, log, id, claims); !problem.empty()) {
       accuse(builder, "wrong-reply", {bucket.offender(id, problem)},
@@ -45,21 +53,23 @@ std::vector<Claim> check_replies(const Bucket& bucket, const ChangeLog& log, Fin
 }
 
 void check_bucket(const HistoryTable& history, const std::vector<OperationRow>& operations,
-                  const Budget& budget, FindingBuilder& builder) {
+                  const std::vector<Compaction>& compactions, const Budget& budget, FindingBuilder& builder) {
   Bucket bucket(history);
   if (const Status read = bucket.read(operations); !read.ok()) return builder.give_up(read.error().message);
   check_real_time(bucket, builder);
   const ChangeLog log(bucket, builder);
   builder.add("changes", std::ssize(log.changes()));
   if (!log.is_consistent()) return;
-  const WatchedRevisions watched = check_watches(bucket, log, builder);
-  explain_with_unknown_writes(bucket, log, watched, check_replies(bucket, log, builder), budget, builder);
+  const WatchedRevisions watched = check_watches(bucket, log, compactions, builder);
+  explain_with_unknown_writes(bucket, log, watched, check_replies(bucket, log, budget, builder), budget,
+                              builder);
 }
 
 std::string check_buckets(const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
   builder.count("changes", 0);
   builder.count("watches", 0);
   const std::vector<KeySlice> buckets = split_by_key(history);
+  const std::vector<Compaction> compactions = list_compactions(history, buckets);
   for (const KeySlice& bucket : buckets) {
     if (budget.stopped()) {
       builder.give_up("the check was stopped before it reached every bucket");
@@ -67,7 +77,14 @@ std::string check_buckets(const HistoryTable& history, const Budget& budget, Fin
     }
     // The sentences name the keys within a bucket. A run has only one bucket besides that of its probes.
     if (buckets.size() > 2) builder.about(bucket.key);
-    check_bucket(history, bucket.operations, budget, builder);
+    check_bucket(history, bucket.operations, compactions, budget, builder);
+  }
+  if (const std::int64_t count = builder.figure("unfinished"); count > 0) {
+    builder.leave_unchecked(
+        "watches-unfinished",
+        fmt::format("whether {} of the watches reached the last change, because their last "
+                    "polls did not succeed",
+                    count));
   }
   return fmt::format("every reply and all {} watches agree with one sequence of {} changes",
                      builder.figure("watches"), builder.figure("changes"));

@@ -23,37 +23,39 @@ struct Watch {
 
 class WatchCheck {
  public:
-  WatchCheck(const Bucket& bucket, const ChangeLog& log, FindingBuilder& builder)
-      : bucket_(bucket), log_(log), builder_(builder) {}
+  WatchCheck(const Bucket& bucket, const ChangeLog& log, const std::vector<Compaction>& compactions,
+             FindingBuilder& builder)
+      : bucket_(bucket), log_(log), builder_(builder), compactions_(compactions) {}
 
   WatchedRevisions run() && {
-    list_compactions();
     for (id_ = 0; id_ < bucket_.calls().size(); ++id_) {
       const Call& call = bucket_.calls()[id_];
+      if (call.kind == CallKind::kPoll && call.argument > 0)
+        is_unfinished_[bucket_.history().process(call.row.invoke).value()] = call.outcome != OpType::kOk;
       if (call.outcome != OpType::kOk) continue;
       if (call.kind == CallKind::kWatch) open(call);
       if (call.kind == CallKind::kPoll) poll(call);
       if (call.kind == CallKind::kRangeAt && call.compacted) check_compacted(call.argument, nullptr);
     }
     for (const auto& [process, watch] : watches_) close(watch);
+    for (const auto& [process, is_unfinished] : is_unfinished_)
+      builder_.add("unfinished", is_unfinished ? 1 : 0);
     return std::move(watched_);
   }
 
  private:
-  void list_compactions() {
-    for (const Call& call : bucket_.calls()) {
-      if (call.kind == CallKind::kCompact && call.outcome != OpType::kFail &&
-          (compactions_.empty() || call.argument > compactions_.back().second))
-        compactions_.emplace_back(call.row.invoke, call.argument);
-    }
+  /// The highest that was requested before the present call ended.
+  [[nodiscard]] const Compaction* latest_compaction() const {
+    const auto later = std::ranges::partition_point(compactions_, [&](const Compaction& each) {
+      return each.row.invoke < bucket_.calls()[id_].row.complete;
+    });
+    return later == compactions_.begin() ? nullptr : &*std::prev(later);
   }
 
   /// A compaction to a revision keeps that revision itself.
   void check_compacted(Revision needed, const Watch* watch) {
-    const std::uint32_t answered = bucket_.calls()[id_].row.complete;
-    const auto later =
-        std::ranges::partition_point(compactions_, [&](const auto& each) { return each.first < answered; });
-    const Revision requested = later == compactions_.begin() ? 0 : std::prev(later)->second;
+    const Compaction* latest = latest_compaction();
+    const Revision requested = latest == nullptr ? 0 : latest->revision;
     if (requested > needed) return;
     std::vector<WitnessStep> steps;
     if (watch != nullptr && watch->opened_by != id_) steps.push_back(opening(*watch));
@@ -164,6 +166,12 @@ class WatchCheck {
     std::vector<WitnessStep> steps = {opening(watch)};
     for (const Change* change : std::span(missed_).first(std::min(missed_.size(), kMissedShownMax)))
       add_once(steps, log_.source(*change));
+    if (const Compaction* latest = latest_compaction();
+        latest != nullptr && latest->revision >= first.revision) {
+      steps.push_back(step_by(bucket_.history(), latest->row,
+                              fmt::format("asked to compact all before revision {}", latest->revision)));
+      steps.back().bystander = true;
+    }
     accuse_watch(anomaly, std::move(steps), what, watch);
   }
 
@@ -196,9 +204,9 @@ class WatchCheck {
   const Bucket& bucket_;
   const ChangeLog& log_;
   FindingBuilder& builder_;
-  /// The position of each request that raised the revision, with that revision.
-  std::vector<std::pair<std::uint32_t, Revision>> compactions_;
-  std::unordered_map<std::int64_t, Watch> watches_;  ///< by process
+  const std::vector<Compaction>& compactions_;
+  std::unordered_map<std::int64_t, Watch> watches_;       ///< by process
+  std::unordered_map<std::int64_t, bool> is_unfinished_;  ///< by process: its last poll got no answer
   WatchedRevisions watched_;
   CallId id_ = 0;  ///< the call that is being checked
   std::vector<Entry> events_;
@@ -228,8 +236,27 @@ std::optional<Revision> WatchedRevisions::since(std::uint32_t rank, Revision rev
   return std::nullopt;
 }
 
-WatchedRevisions check_watches(const Bucket& bucket, const ChangeLog& log, FindingBuilder& builder) {
-  return WatchCheck(bucket, log, builder).run();
+std::vector<Compaction> list_compactions(const HistoryTable& history, const std::vector<KeySlice>& buckets) {
+  const std::optional<OpName> compact = history.find_name("compact");
+  std::vector<Compaction> all;
+  for (const KeySlice& bucket : buckets) {
+    for (const OperationRow& row : bucket.operations) {
+      if (history.f(row.invoke) != compact || outcome_of(history, row) == OpType::kFail) continue;
+      const Value revision = argument_of(history, row);
+      if (revision.as_int() != nullptr) all.push_back({row, *revision.as_int()});
+    }
+  }
+  std::ranges::sort(all, {}, [](const Compaction& each) { return each.row.invoke; });
+  std::vector<Compaction> rising;
+  for (const Compaction& each : all) {
+    if (rising.empty() || each.revision > rising.back().revision) rising.push_back(each);
+  }
+  return rising;
+}
+
+WatchedRevisions check_watches(const Bucket& bucket, const ChangeLog& log,
+                               const std::vector<Compaction>& compactions, FindingBuilder& builder) {
+  return WatchCheck(bucket, log, compactions, builder).run();
 }
 
 }  // namespace ordeal::revisions

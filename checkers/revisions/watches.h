@@ -20,8 +20,19 @@ class WatchedRevisions {
   std::map<KeyRange, std::map<Revision, Revision>> runs_;  ///< from first to last; they do not overlap
 };
 
+struct Compaction {
+  OperationRow row;
+  Revision revision = 0;
+};
+
+/// The requests that raised the oldest revision to keep, in order. A request in any bucket counts for all,
+/// because their revisions may be those of one store.
+[[nodiscard]] std::vector<Compaction> list_compactions(const HistoryTable& history,
+                                                       const std::vector<KeySlice>& buckets);
+
 /// Accuses each watch once at most, and also each answer "compacted" that no request explains.
 [[nodiscard]] WatchedRevisions check_watches(const Bucket& bucket, const ChangeLog& log,
+                                             const std::vector<Compaction>& compactions,
                                              FindingBuilder& builder);
 
 }  // namespace ordeal::revisions

@@ -120,7 +120,7 @@ constexpr std::array kRows = {
     Row{"watch-stray", {"stray watch event", ""}},
     Row{"expired-early", {"lease ended early", ""}},
     Row{"expired-late", {"lease did not end", ""}},
-    Row{"revoked-key-stays", {"lease did not end", ""}},
+    Row{"lease-revived", {"ended lease back", ""}},
     // Availability.
     Row{"recovery-too-long", {"no recovery", ""}},
     Row{"share-not-recovered", {"partial recovery", ""}},

@@ -157,7 +157,8 @@ class Client(etcd.Client):
         if self.settings["compaction"] == "off":
             raise Refused("unsupported")
         try:
-            self.ask(op, "kv/compaction", {"revision": op["value"]})
+            if op["value"] > 1:  # Nothing precedes the first revision.
+                self.ask(op, "kv/compaction", {"revision": op["value"]})
         except ServerError as error:
             if not error.is_among(["has been compacted"]):
                 raise

@@ -40,6 +40,8 @@ TEST(RevisionsWorkload, AsksAnOpenWatchForTheLastChangeInTheEnd) {
     if (!last) continue;
     EXPECT_EQ(last->value, Value(7));
     EXPECT_EQ(last->node, NodeId(2));
+    answer_with(workload, *last, {}, OpType::kFail);
+    answer_with(workload, workload.next_closing(watcher).value(), Value::List{Value(), Value(Value::List())});
     EXPECT_FALSE(workload.next_closing(watcher));
   }
 }

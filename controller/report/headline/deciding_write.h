@@ -23,7 +23,8 @@ namespace ordeal::report {
     if (invoke >= history.size() || invoke > headline.offending.value_or(SIZE_MAX)) break;
     const Op op = history.op(invoke);
     const Value::List* steps = op.f == "txn" ? op.value.as_list() : nullptr;
-    const bool only_reads = op.f == "read" || op.f == "poll" || op.f == "dequeue" ||
+    const bool only_reads = op.f == "read" || op.f == "poll" || op.f == "dequeue" || op.f == "watch" ||
+                            op.f == "compact" || op.f.ends_with("get") || op.f.starts_with("range") ||
                             (steps != nullptr && std::ranges::all_of(*steps, is_read));
     // An offending transaction or `cas` is wrong in what it saw of an earlier write.
     if (!only_reads && !(write && invoke == headline.offending)) write = invoke;

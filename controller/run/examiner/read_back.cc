@@ -168,6 +168,9 @@ void ReadBack::take_answer(const ExaminerClients::Reply& reply, MonotonicTime no
       (rules_.waits && workload_.is_behind(completion)) || (writes_ && writes_->missing_from(completion));
   if (rules_.compares) answer.state = comparable_state(completion.value);
   read.disputed = is_disputed(read);
+  const bool is_repeated =
+      answer.again && std::exchange(answer.previous, completion.value) == completion.value;
+  if (is_repeated) answer.not_before = now + kReadAgainAfter;
   // Ever less often, so that replicas that never converge do not fill the history.
   if (!answer.again)
     answer.not_before =

@@ -54,6 +54,7 @@ class ReadBack : private ExaminerPart {
     bool behind = false;
     bool pending = false;  ///< the read is queued or open
     Value state;           ///< nil unless the answers are compared
+    Value previous;        ///< the last answer after which the workload wanted another
     MonotonicTime not_before;
   };
   struct Read {

@@ -129,7 +129,7 @@ TEST(Etcd, RangesCompactionsAndLeasesHaveTheirOperations) {
       record(2, 90, 95, R"({"Type":"leaseGrant","LeaseGrant":{"LeaseID":77}})", R"({"LeaseGrant":{}})"));
   EXPECT_EQ(told(parsed), R"(p3 expire "a" -> "a"
 p1 put ["a","1"] -> 2
-p1 range ["a",null,5] -> [2,[["a",2]]]
+p1 range ["a",null,5] -> [2,[["a",true,2]]]
 p1 range-at ["a","b",0,1] -> "compacted"
 p1 compact 2 -> 2
 p1 delete "a" -> info
@@ -148,6 +148,13 @@ p1 poll null -> [null,[["k/a",null,4]]]
 p1 poll null -> [9,[]]
 p1 poll null -> "compacted"
 )");
+  for (const char* damaged : {"", R"({"Request":{},"responses":[]})"}) {
+    const NamedBytes other{.name = file.name, .bytes = damaged};
+    EXPECT_FALSE(parse_etcd({&other, 1}).ok()) << damaged;
+  }
+  const std::string marked = "\xef\xbb\xbf" + watches;
+  const NamedBytes saved{.name = file.name, .bytes = marked};
+  EXPECT_TRUE(parse_etcd({&saved, 1}).ok());
   const NamedBytes cut{.name = file.name, .bytes = R"({"Request":{},"Responses":[{"Events":[]}]})"};
   EXPECT_EQ(parse_etcd({&cut, 1}).error().message, "line 1: \"Time\" is missing, expected an integer");
 }

@@ -29,7 +29,10 @@ TEST(Leases, MayEndAfterARevocationOrAWrongClock) {
 }
 
 TEST(Leases, DoNotKeepTheirKeysForLong) {
-  EXPECT_EQ(outcome_of_lease("0 revoke null -> null  1 read null -> 1"), "revoked-key-stays");
+  EXPECT_EQ(outcome_of_lease("0 revoke null -> null  1 read null -> 1"), "lease-revived");
+  EXPECT_EQ(outcome_of_lease("0 revoke null -> null  1 renew null -> 3000"), "lease-revived");
+  EXPECT_EQ(outcome_of_lease("@4000 1 read null -> null  1 read null -> 1"), "lease-revived");
+  EXPECT_EQ(outcome_of_lease("@9000 0 renew null -> null  @12000 1 read null -> 1"), "expired-late");
   EXPECT_EQ(outcome_of_lease("0 revoke null -> ?  1 read null -> 1"), "valid");
   EXPECT_EQ(outcome_of_lease("@10000 1 read null -> 1"), "valid");
   EXPECT_EQ(outcome_of_lease("@12000 1 read null -> 1"), "expired-late");
@@ -41,6 +44,13 @@ TEST(Leases, DoNotKeepTheirKeysForLong) {
 
 TEST(Leases, NeedTheirTimeInEachGrant) {
   EXPECT_EQ(outcome_of_lease("0 renew null -> \"soon\""), "unknown");
+  EXPECT_EQ(outcome_of_lease("0 read null -> 0"), "unknown");
+}
+
+TEST(Leases, ThatWereNeverSeenGoneAreListedAsNotChecked) {
+  const Finding finding =
+      testing::check_script(*make_leases_checker(), "0 grant 9000 -> 9000  1 read null -> 1");
+  EXPECT_EQ(finding.unchecked.at(0).code, "leases-unended");
 }
 
 }  // namespace

@@ -216,6 +216,9 @@ class StoreSimulation {
     }
     for (std::uint64_t left = rng_.chance(1, 2) ? 0 : 1 + rng_.below(2); left > 0; --left)
       falsify(history_.ops[rng_.below(history_.ops.size())]);
+    for (StoreOp& op : history_.ops) {
+      if (op.outcome == OpType::kOk && op.revision == 0 && says_changed(op)) op.revision = 1;
+    }
     return std::move(history_);
   }
 

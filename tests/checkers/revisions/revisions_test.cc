@@ -79,6 +79,19 @@ TEST(Revisions, ShowABrokenWatchBesideTheChangeThatItMissed) {
   EXPECT_THAT(steps, ::testing::ElementsAre(std::pair(2, true), std::pair(6, true), std::pair(8, false)));
 }
 
+TEST(Revisions, ListAWatchWhoseLastPollFailedAsNotChecked) {
+  const std::string script = kThreeChanges + R"(1 watch ["",null,4] -> 4  1 poll 4 -> ! )";
+  EXPECT_EQ(check_revisions(script).unchecked.at(0).code, "watches-unfinished");
+  EXPECT_TRUE(check_revisions(script + R"(1 poll 4 -> [null,[["a",2,4]]])").unchecked.empty());
+}
+
+TEST(Revisions, LetACompactionInOneBucketExplainACancellationInAnother) {
+  History history =
+      testing::history_of_script(R"(0 compact 4 -> 4  0 range-at ["",null,0,3] -> "compacted")");
+  history[0].key = history[1].key = "other";
+  EXPECT_EQ(make_revisions_checker()->check(history, {}).verdict, Verdict::kValid);
+}
+
 TEST(Revisions, NameWhatAReplyDidWrong) {
   for (const auto& [calls, outcome] : std::map<std::string, std::string>{
            {R"(1 get "a" -> [2,[["a",1,2]]])", "revision-regressed"},
@@ -87,8 +100,9 @@ TEST(Revisions, NameWhatAReplyDidWrong) {
            {R"(1 get "a" -> [9,[["a",2,5]]])", "revision-reused"},
            {R"(1 put ["a",7] -> !  1 get "a" -> [5,[["a",7,5]]])", "unexpected"},
            {R"(1 range ["",null,0] -> [4,[]])", "wrong-reply"},
-           {R"(1 range ["",null,0] -> [9,[["a",4]]])", "valid"},
+           {R"(1 range ["",null,0] -> [9,[["a",true,4]]])", "valid"},
            {R"(1 get "a" -> [null,[["a",null,3]]])", "wrong-reply"},
+           {R"(1 put ["a",7] -> 1800000000000000000  1 get "a" -> [9,[["a",2,4]]])", "revision-regressed"},
            {R"(1 expire "a" -> "a"  1 get "a" -> [5,[]])", "valid"}})
     EXPECT_EQ(outcome_of_store(kThreeChanges + calls), outcome) << calls;
 }
@@ -110,8 +124,10 @@ TEST(Revisions, LetAnUnknownDeleteExplainOnlyOneAbsence) {
 
 TEST(Revisions, SayWhichOperationHasAWrongForm) {
   for (const auto& [script, why] : std::map<std::string, std::string>{
-           {R"(0 put ["a",1] -> "two")", "operation 1, put: expected a revision, found \"two\""},
-           {R"(0 get 7 -> [1,[]])", "operation 0, get: expected a key, found 7"},
+           {R"(0 put ["a",1] -> "two")", "operation 1, put: expected a revision from 1, found \"two\""},
+           {R"(0 put ["a",1] -> 0)", "expected a revision from 1, found 0"},
+           {R"(0 get "a" -> [1,[["a",1]]])", "[KEY, VALUE, REVISION]"},
+           {R"(0 get 7 -> [1,[]])", "operation 0, get: expected a key as a string, found 7"},
            {R"(0 get "a" -> [1,[null]])",
             "operation 1, get: expected [REVISION, [[KEY, VALUE, REVISION], ...]]"},
            {R"(0 transaction [[],[["put","a",1],["delete","a"]],[]] -> ?)", "no key written twice"},

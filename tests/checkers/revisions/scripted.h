@@ -10,7 +10,7 @@
 
 namespace ordeal::testing {
 
-inline Finding check_script(const Checker& checker, const std::string& script) {
+inline History history_of_script(const std::string& script) {
   History history;
   std::int64_t ms = 0;
   const auto add = [&](Op op) {
@@ -41,7 +41,11 @@ inline Finding check_script(const Checker& checker, const std::string& script) {
       add(op);
     }
   }
-  return checker.check(history, {});
+  return history;
+}
+
+inline Finding check_script(const Checker& checker, const std::string& script) {
+  return checker.check(history_of_script(script), {});
 }
 
 }  // namespace ordeal::testing
