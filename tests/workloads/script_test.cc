@@ -31,7 +31,7 @@ TEST(Script, CanBeWatchedWhenNoKeyGetsAValueTwice) {
   const ScriptedOp again{seconds(2), 0, "cas", "a", Value::List{"y", "x"}};
   EXPECT_FALSE(ScriptWorkload({write, again}).live_checker().ok());
   const ScriptedOp removal{seconds(2), 0, "cas", "a", Value::List{"x", Value()}};
-  EXPECT_FALSE(ScriptWorkload({write, removal}).live_checker().ok()) << "it held nothing before";
+  EXPECT_TRUE(ScriptWorkload({write, removal}).live_checker().ok()) << "the live checker knows deletes";
 }
 
 }  // namespace
