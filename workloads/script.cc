@@ -133,6 +133,7 @@ Result<LiveRegisters> ScriptWorkload::live_checker() const {
   std::set<std::pair<Value, Value>> had;  // by key
   bool deletes = false;
   for (const auto& [at, client, op] : operations_) {
+    had.emplace(op.key, Value());
     deletes = deletes || (op.f == "write" && op.value.is_nil());
     if (op.value.is_nil()) continue;
     const Value::List* pair = op.value.as_list();

@@ -31,7 +31,9 @@ TEST(Script, CanBeWatchedWhenNoKeyGetsAValueTwice) {
   const ScriptedOp again{seconds(2), 0, "cas", "a", Value::List{"y", "x"}};
   EXPECT_FALSE(ScriptWorkload({write, again}).live_checker().ok());
   const ScriptedOp removal{seconds(2), 0, "cas", "a", Value::List{"x", Value()}};
-  EXPECT_TRUE(ScriptWorkload({write, removal}).live_checker().ok()) << "the live checker knows deletes";
+  EXPECT_FALSE(ScriptWorkload({write, removal}).live_checker().ok()) << "it held nothing before";
+  const ScriptedOp deletion{seconds(2), 0, "delete", "a", Value()};
+  EXPECT_TRUE(ScriptWorkload({write, deletion, deletion}).live_checker().ok());
 }
 
 }  // namespace
