@@ -165,14 +165,13 @@ class Client(base.Client):
             raise Refused("mismatch")
 
     def on_txn(self, op: Op) -> list:
-        read: Callable[[Run, str], object]
-        read = self.elements if op["workload"] == "list-append" else self.number
+        has_lists = op["workload"] == "list-append"
         done = []
         with self.transaction(op) as run:
             for f, key, value in op["value"]:
                 self.think()
                 if f == "r":
-                    value = read(run, key)
+                    value = self.elements(run, key) if has_lists else self.number(run, key)
                 elif f == "append":
                     run(self.APPEND, key, str(value))
                 elif f == "w":

@@ -327,8 +327,14 @@ TEST(SystemCommands, ScriptsOfEarlierReleasesKeepTheirMeaning) {
 
 TEST(SystemDescription, ThoseThatComeWithOrdealAreRead) {
   int found = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(std::string(ORDEAL_SOURCE_DIR) + "/systems")) {
-    const std::string file = entry.path() / "system.yaml";
+  const std::filesystem::path systems = std::filesystem::path(ORDEAL_SOURCE_DIR) / "systems";
+  std::vector<std::string> files;
+  for (const auto& entry : std::filesystem::directory_iterator(systems)) {
+    if (entry.path().filename() != "clients") files.push_back(entry.path() / "system.yaml");
+  }
+  for (const auto& entry : std::filesystem::directory_iterator(systems / "clients/templates"))
+    files.push_back(entry.path());
+  for (const std::string& file : files) {
     const auto system = parse_system(test::read_file(file), file);
     EXPECT_TRUE(system.ok()) << system.error().message;
     ++found;
