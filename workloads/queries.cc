@@ -98,12 +98,12 @@ void QueriesWorkload::completed(const Op& invoke, const Op& completion) {
 std::optional<Op> QueriesWorkload::next_final(Rng& rng, ProcessId process) {
   while (const std::optional<std::string> name = keys_.next_final(rng)) {
     const std::int64_t group = group_number(*name);
+    if (groups_[group].rows.empty()) continue;
     Value::List steps;
-    for (const std::int64_t row : groups_[group].rows) steps.emplace_back(Value::List{"r", row, Value()});
-    if (steps.empty()) continue;
     // Each way of reading comes before and after the other, so that a late write cannot explain a difference.
     for (const char* f : {"rp", "scan", "rp", "scan"})
       steps.push_back(range_step(f, group, 0, kRangesPerGroup));
+    for (const std::int64_t row : groups_[group].rows) steps.emplace_back(Value::List{"r", row, Value()});
     return make_op(process, "txn", {}, std::move(steps));
   }
   return std::nullopt;

@@ -40,7 +40,7 @@ class QueriesWorkload : public PooledWorkload {
   [[nodiscard]] std::string_view name() const override { return "queries"; }
   [[nodiscard]] std::optional<Op> next(Rng& rng, ProcessId process) override;
   void completed(const Op& invoke, const Op& completion) override;
-  /// Reads each row of a group by its key, and then the whole group through the index and from the table.
+  /// Reads a whole group through the index and from the table, and then each of its rows by key.
   [[nodiscard]] std::optional<Op> next_final(Rng& rng, ProcessId process) override;
   [[nodiscard]] Op probe() const override;
   [[nodiscard]] bool idempotent(std::string_view /*f*/) const override { return false; }

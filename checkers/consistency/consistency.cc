@@ -278,6 +278,7 @@ class ConsistencyChecker final : public HistoryProver {
     // Certificates know no databases, only the keys that transactions name.
     const Result<std::vector<KeySlice>> databases = split_by_database(history);
     if (!databases.ok() || !databases->front().key.is_nil()) return proof;
+    if (queries::is_of_queries(history, databases->front().operations)) return proof;
     const Finding finding = check(history, budget);
     proof.verdict = finding.verdict;
     proof.until = static_cast<std::uint32_t>(history.size());

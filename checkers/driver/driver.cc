@@ -90,6 +90,13 @@ Error no_proofs(std::string_view model) {
                       model)};
 }
 
+Status check_provable(const HistoryTable& history) {
+  if (!queries::is_of_queries(history, history.operations())) return {};
+  return Error{ErrorCode::kUnsupported,
+               "certificates are not available for histories of queries, because ordeal-verify knows no "
+               "predicates"};
+}
+
 /// Whether a history has parts that say something by themselves.
 bool can_minimise(const Checker& checker) {
   return dynamic_cast<const KeyedChecker*>(&checker) != nullptr ||
@@ -147,10 +154,7 @@ Status check_fitness(const CheckReport& report, const CheckOptions& options) {
     return Error{ErrorCode::kUnsupported,
                  "certificates are not available for formats that hold only transactions, without "
                  "invocations and completions"};
-  if (options.prove && queries::is_of_queries(report.history, report.history.operations()))
-    return Error{ErrorCode::kUnsupported,
-                 "certificates are not available for histories of queries, because ordeal-verify knows no "
-                 "predicates"};
+  if (Status fit = options.prove ? check_provable(report.history) : Status(); !fit.ok()) return fit;
   return check_extras(report.model, options);
 }
 
@@ -360,6 +364,7 @@ Result<std::vector<KeyProof>> prove_history(const HistoryTable& history, const C
                                             const CheckLimits& limits) {
   ORDEAL_CHECK(history.check_well_formed().ok());
   if (!has_proofs(checker)) return no_proofs(checker.name());
+  if (Status fit = check_provable(history); !fit.ok()) return fit.error();
   const BudgetClock clock(limits);
   if (const auto* prover = dynamic_cast<const HistoryProver*>(&checker))
     return std::vector<KeyProof>{prover->prove(history, clock.budget())};

@@ -105,7 +105,7 @@ class ConstraintFinder {
     const bool misses_items = level_.repeats_reads() && !level_.ignores_missed_items;
     for (const FoundRow& found : history_.found_by(read)) {
       const Version& version = *versions_.find(found.row, history_.values_of(found).back());
-      if (version.transaction == t_) continue;
+      if (version.transaction == t_ || level_.ignores_seen_items) continue;
       if (version.transaction != kNone)
         out_.proven.push_back({version.transaction, t_, Dependency::kWr, found.row});
       if (misses_items) add_missed_writes(version);

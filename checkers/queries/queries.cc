@@ -51,7 +51,7 @@ class QueryChecker {
   struct Attempt {
     Verdict verdict = Verdict::kUnknown;
     TransactionAnomaly cycle = {};
-    bool misses_item = false;  ///< Whether the cycle has an anti-dependency on a row that was read.
+    bool is_of_predicates = false;  ///< The cycle has anti-dependencies, and all run through a predicate.
   };
 
   /// Returns the worst cycle. If that does not rest on predicates alone, it adds one that does.
@@ -67,11 +67,14 @@ class QueryChecker {
       worst = std::move(found);
       break;
     }
-    if (!worst.misses_item || !level.repeats_queries()) return {worst.cycle};
+    if (worst.is_of_predicates || !level.repeats_queries()) return {worst.cycle};
     level.ignores_missed_items = true;
-    const Attempt by_predicate = attempt(versions, level);
-    if (by_predicate.verdict != Verdict::kInvalid) return {worst.cycle};
-    return {worst.cycle, by_predicate.cycle};
+    Attempt other = attempt(versions, level);
+    // Circular reads hide the cycles that have an anti-dependency.
+    level.ignores_seen_items = true;
+    if (other.verdict == Verdict::kInvalid && !other.is_of_predicates) other = attempt(versions, level);
+    if (!other.is_of_predicates) return {worst.cycle};
+    return {worst.cycle, other.cycle};
   }
 
   Attempt attempt(const RowVersions& versions, const QueryLevel& level) {
@@ -95,7 +98,7 @@ class QueryChecker {
     for (const std::uint32_t t : found.involved) {
       if (std::ranges::count(cycle.transactions, t) == 0) cycle.transactions.push_back(t);
     }
-    return {Verdict::kInvalid, std::move(cycle), misses(false)};
+    return {Verdict::kInvalid, std::move(cycle), misses(true) && !misses(false)};
   }
 
   std::uint32_t add_key(Value key) {

@@ -20,8 +20,10 @@ inline constexpr std::string_view kIndexMismatch = "index-mismatch";
 struct QueryLevel {
   IsolationLevel isolation = IsolationLevel::kSerializable;
   SessionOrder order = SessionOrder::kNone;
-  bool allows_phantoms = false;       ///< Anti-dependencies of predicates do not count, as in PL-2.99.
-  bool ignores_missed_items = false;  ///< No level does this. It finds the cycles that need a predicate.
+  bool allows_phantoms = false;  ///< Anti-dependencies of predicates do not count, as in PL-2.99.
+  /// No level sets these two. They leave out dependencies of items, to find a cycle that needs a predicate.
+  bool ignores_missed_items = false;
+  bool ignores_seen_items = false;
 
   [[nodiscard]] bool reads_committed() const { return isolation >= IsolationLevel::kReadCommitted; }
   [[nodiscard]] bool repeats_reads() const { return isolation >= IsolationLevel::kSnapshotIsolation; }

@@ -197,6 +197,7 @@ std::optional<History> minimise_queries(const HistoryTable& history, const Check
   std::erase_if(operations, [&](const OperationRow& operation) {
     return history.key(operation.invoke) != history.key(witness.stuck.front().invoke);
   });
+  if (!is_of_queries(history, operations)) return std::nullopt;
   const QueryHistory read = *read_query_history(history, operations);
   QueryAnomalies ignored(read);
   const RowVersions versions = *order_versions(read, {}, ignored);

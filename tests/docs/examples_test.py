@@ -165,6 +165,9 @@ class Examples(unittest.TestCase):
     def test_guide_to_checking_a_history(self):
         self.check_page("docs/guides/checking-a-history.md")
 
+    def test_guide_to_queries(self):
+        self.check_page("docs/guides/queries.md")
+
     def test_reference_of_anomalies(self):
         self.check_page("docs/reference/anomalies.md")
 

@@ -67,6 +67,15 @@ TEST(Queries, ACycleThroughAPredicateIsReportedBesideOneOfItems) {
   EXPECT_EQ(finding.witnesses[1].anomaly, "g2");
 }
 
+TEST(Queries, CircularReadsDoNotHideACycleThroughAPredicate) {
+  std::vector<Told> both = {{"[[:insert 3 1] [:r 4 1]]"}, {"[[:insert 4 1] [:r 3 1]]"}};
+  for (const Told& upsert : upsert_twice()) both.push_back(upsert);
+  const Finding finding = check_rows("serializable", both);
+  ASSERT_EQ(finding.witnesses.size(), 2U);
+  EXPECT_EQ(finding.witnesses[0].anomaly, "g1c");
+  EXPECT_EQ(finding.witnesses[1].anomaly, "g2");
+}
+
 TEST(Queries, RepeatableReadAllowsAPhantom) {
   const std::vector<Told> phantom = {{"[[:insert :x 4]]"}, {"[[:rp :true {}] [:rp [:mod 2 0] {:x 4}]]"}};
   EXPECT_EQ(outcome("repeatable-read", phantom), "valid");

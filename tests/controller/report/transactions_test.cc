@@ -61,6 +61,22 @@ History write_skew() {
   return builder.history();
 }
 
+TEST(TransactionStory, NamesThePredicateInACycle) {
+  const auto upsert = [](int row, const Value& found) {
+    return Value::List{Value::List{"rp", Value::List{"=", 4}, found},
+                       Value::List{"rp", Value::List{"=", 5}, found}, Value::List{"insert", row, 5}};
+  };
+  HistoryBuilder builder{Value()};
+  for (const int process : {0, 1}) builder.invoke(process, "txn", upsert(process, {}));
+  for (const int process : {0, 1}) builder.ok(process, upsert(process, Value::List{}));
+  const History history = builder.history();
+  const TransactionStory story = tell_transactions(history, judge("serializable", history).witnesses.at(0));
+  EXPECT_THAT(texts_of(story), ElementsAre("T0's query for value = 5 did not see T1 insert 1 = 5",
+                                           "T1's query for value = 5 did not see T0 insert 0 = 5"));
+  EXPECT_THAT(guilty_lines(story), ElementsAre("T0: query value = 5 → no rows", "T0: insert 0 = 5",
+                                               "T1: query value = 5 → no rows", "T1: insert 1 = 5"));
+}
+
 TEST(TransactionStory, TellsTheCircleOfAWriteSkew) {
   const History history = write_skew();
   const Finding finding = judge("serializable", history);

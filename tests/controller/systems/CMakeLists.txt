@@ -26,7 +26,8 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   set_tests_properties(systems_included_clients_long_test PROPERTIES LABELS long)
   ordeal_add_test(NAME systems_hermitage_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hermitage_test.py Short)
   ordeal_add_test(NAME systems_hermitage_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hermitage_test.py Long)
-  set_tests_properties(systems_hermitage_test systems_hermitage_long_test PROPERTIES
+  ordeal_add_test(NAME systems_rows_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rows_test.py)
+  set_tests_properties(systems_rows_test systems_hermitage_test systems_hermitage_long_test PROPERTIES
                        ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
   set_tests_properties(systems_hermitage_long_test PROPERTIES LABELS long TIMEOUT 3000)
   ordeal_add_test(NAME systems_every_key_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/every_key_test.py)

@@ -11,8 +11,8 @@ import test_main
 from included_clients_test import TemplateTest
 
 PMP, G2 = "PMP", "G2"
-# By server and isolation level: the model that it guarantees, and the anomalies that it allows. Hermitage shows
-# PMP under MySQL's repeatable read only with a write by a predicate, which the workload does not have.
+# By server and isolation level: the model that it guarantees, and the anomalies that it allows.
+# Hermitage shows PMP under MySQL's repeatable read only with a write by a predicate. The workload has none.
 HERMITAGE = {
     ("postgresql", "read committed"): ("read-committed", {PMP, G2}),
     ("postgresql", "repeatable read"): ("snapshot-isolation", {G2}),

@@ -65,6 +65,16 @@ class Histories(Case):
                        ("txn", "[[:rp :odd nil]]", "[[:rp :odd {1 5}]]")),
                    "--model", "serializable", code=2, says="one of the predicates")
 
+    def test_queries_are_minimised_but_have_no_certificate(self):
+        text = edn(("txn", "[[:insert 3 7]]", "[[:insert 3 7]]"), ("txn", "[[:delete 4]]", "[[:delete 4]]"),
+                   ("txn", "[[:r 3 nil] [:rp [:= 7] nil]]", "[[:r 3 7] [:rp [:= 7] {}]]"))
+        self.check(text, "--model", "serializable", "--minimise", "small.jsonl", code=1, says="4 of 6 events")
+        self.check(text, "--model", "serializable", "--certificate", "proof", code=REFUSED,
+                   says="not available for histories of queries")
+        scan = self.write("scan", edn(("txn", "[[:scan :true nil]]", "[[:scan :true {}]]")))
+        self.ordeal("convert", scan, "--to", "elle-edn", "--output", "elle.edn", code=REFUSED,
+                    says="Convert to edn instead")
+
     def test_words_of_other_languages_are_named(self):
         for word, right in (("nil", "null"), ("None", "null"), ("True", "true"), ("'a'", "double quotes")):
             self.check(lines(history()).replace("null", word), code=REFUSED, says=f"not JSON. Write {right}")
