@@ -120,6 +120,8 @@ class LeaseCheck {
     const std::optional<Duration> unused = time_unused(there);
     const Duration ttl = std::ranges::max(terms_, {}, &Term::ttl).ttl;
     if (!unused || *unused <= ttl * kLeaseLifetimesMax + kLeaseLateBy) return false;
+    // A deadline that was set by a clock that ran ahead stays late after the fault.
+    if (had_clock_fault(grant_->invoke, there.complete)) return false;
     accuse(builder_, "expired-late",
            {context(*terms_.back().operation, fmt::format("was given {}", to_text(terms_.back().ttl))),
             step_by(history_, there, "found the key")},
@@ -177,7 +179,7 @@ std::string check_leases(const HistoryTable& history, const Budget& budget, Find
   const std::vector<Calm> quiet = calms(history, faults);
   std::erase_if(faults, [](const FaultTime& fault) { return fault.kind.find("clock") == std::string::npos; });
   if (!faults.empty())
-    builder.leave_unchecked("lease-clock", "whether a lease ends early while a node's clock is wrong");
+    builder.leave_unchecked("lease-clock", "whether a lease ends in time if a node's clock was wrong");
   judge_keys(history, budget, {"grant", "renew", "revoke", "read", "ping"}, builder,
              [&](const std::vector<OperationRow>& operations) {
                LeaseCheck(history, quiet, faults, builder).check(operations);

@@ -410,6 +410,8 @@ class KafkaRun {
           accuse_torn(i, *record, proof, past[record->key]);
         } else if (reach.since != kNoOne && at(proof).operation.complete < at(reach.since).operation.invoke) {
           accuse_torn(i, *record, proof, reach.poll);
+        } else if (stories_[record->message].reader == kNoOne) {
+          builder_.add("undecided", 1);
         }
       }
     }
@@ -514,6 +516,12 @@ class KafkaRun {
                                fmt::format("{} acknowledged messages that no poll returned. If the test "
                                            "polls everything in the end, use kafka-log-drained",
                                            builder_.figure("unseen")));
+    if (builder_.figure("undecided") > 0)
+      builder_.leave_unchecked(
+          "messages-unpolled",
+          fmt::format("{} messages of transactions that timed out and committed, because "
+                      "no poll of their keys followed the commit",
+                      builder_.figure("undecided")));
     if (has_transactions_)
       builder_.leave_unchecked(
           "write-cycles",

@@ -37,6 +37,7 @@ TEST(Leases, DoNotKeepTheirKeysForLong) {
   EXPECT_EQ(outcome_of_lease("@10000 1 read null -> 1"), "valid");
   EXPECT_EQ(outcome_of_lease("@12000 1 read null -> 1"), "expired-late");
   EXPECT_EQ(outcome_of_lease("@2000 0 renew null -> ?  @12000 1 read null -> 1"), "valid");
+  EXPECT_EQ(outcome_of_lease("nemesis start-clock  nemesis stop-clock  @17000 1 read null -> 1"), "valid");
   const std::string fault = "nemesis start-partition  @5000 nemesis stop-partition ";
   EXPECT_EQ(outcome_of_lease(fault + "@12000 1 read null -> 1"), "valid");
   EXPECT_EQ(outcome_of_lease(fault + "@17000 1 read null -> 1"), "expired-late");

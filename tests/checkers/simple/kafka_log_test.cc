@@ -180,6 +180,9 @@ TEST(KafkaLog, ATransactionMayCommitAfterTheLastPollOfOneOfItsKeys) {
     kafka.ok(polls_again ? 2 : 1, "poll", {Kafka::poll("1", {})});
     EXPECT_EQ(check_kafka(kafka.history(), FinalPolls::kOfEverything).verdict,
               polls_again ? Verdict::kInvalid : Verdict::kValid);
+    EXPECT_EQ(
+        check_kafka(kafka.history(), FinalPolls::kOfEverything).unchecked.front().code == "messages-unpolled",
+        !polls_again);
   }
 }
 
