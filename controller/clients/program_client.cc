@@ -41,6 +41,15 @@ bool asks_for_value(const Op& op) {
   return false;
 }
 
+/// A query returns its rows in any order, but the answers of several nodes are compared as they are.
+void sort_rows(Value& step) {
+  Value::List* parts = step.as_list();
+  if (parts == nullptr || parts->size() < 3 ||
+      (parts->front() != Value("rp") && parts->front() != Value("scan")))
+    return;
+  if (Value::List* rows = (*parts)[2].as_list()) std::sort(rows->begin(), rows->end());
+}
+
 std::string shortened(const Value* member) {
   if (member == nullptr || member->is_nil()) return {};
   const std::string* given = member->as_string();
@@ -176,6 +185,7 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
       for (Value& step : *outcome.value.as_list()) {
         if (Value::List* parts = step.as_list(); parts != nullptr && parts->size() > 1)
           (*parts)[1] = without_prefix(std::move((*parts)[1]));
+        sort_rows(step);
       }
     }
   } else if (type == "fail") {

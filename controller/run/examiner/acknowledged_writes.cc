@@ -47,12 +47,20 @@ void AcknowledgedWrites::add(const Op& event) {
   if (event.type != OpType::kInvoke) {
     const auto invoke = open_.extract(event.process);
     if (!invoke.empty() && event.type == OpType::kOk) acknowledge(invoke.mapped(), event);
+    if (!invoke.empty() && event.type == OpType::kFail) withdraw_deletes(invoke.mapped());
     return;
   }
   open_[event.process] = event;
   for (const auto& [f, key, value] : key_accesses(event)) {
     if (f == "w") ++keys_[key].attempts[value];
-    if (f != "r" && f != "w" && f != "append" && f != "insert") keys_[key].is_opaque = true;
+    if (f == "delete") ++keys_[key].deletes;
+    if (f != "r" && f != "w" && f != "append" && f != "insert" && f != "delete") keys_[key].is_opaque = true;
+  }
+}
+
+void AcknowledgedWrites::withdraw_deletes(const Op& failed) {
+  for (const auto& [f, key, value] : key_accesses(failed)) {
+    if (f == "delete") --keys_[key].deletes;
   }
 }
 
@@ -62,6 +70,7 @@ void AcknowledgedWrites::acknowledge(const Op& invoke, const Op& completion) {
     // A row that was inserted keeps the list of its values.
     if (f == "append" || f == "insert" || (f == "w" && !keys_[name].appended.empty()))
       keys_[name].appended.try_emplace(value, Write{value, invoke.index, completion.index});
+    if (f == "delete") keys_[name].deleted = Write{{}, invoke.index, completion.index};
     if (f == "w") {
       Key& key = keys_[name];
       const Write write{value, invoke.index, completion.index};
@@ -87,6 +96,9 @@ std::optional<AcknowledgedWrites::Write> AcknowledgedWrites::missing_from(const 
   const auto found = keys_.find(name);
   if (found == keys_.end() || found->second.is_opaque) return std::nullopt;
   const Key& key = found->second;
+  // The workload never inserts a row again after its delete.
+  if (state.is_nil() && key.deletes > 0) return std::nullopt;
+  if (key.deleted) return key.deleted;
   const Value::List* list = state.as_list();
   const std::set<Value> elements = list == nullptr ? std::set<Value>() : std::set(list->begin(), list->end());
   for (const auto& [element, write] : key.appended) {

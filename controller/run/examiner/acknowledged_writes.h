@@ -51,6 +51,8 @@ class AcknowledgedWrites {
   struct Key {
     bool is_opaque = false;  ///< it has had an operation of an unknown kind
     std::optional<Write> first;
+    std::uint32_t deletes = 0;     ///< of a row, that may have taken effect
+    std::optional<Write> deleted;  ///< one that was acknowledged
     std::map<Value, Write> appended;
     std::map<Value, std::uint32_t> attempts;  ///< to write each value
     std::map<Value, Write> replaced_by;       ///< in every order that the model allows
@@ -58,6 +60,7 @@ class AcknowledgedWrites {
   };
 
   void acknowledge(const Op& invoke, const Op& completion);
+  void withdraw_deletes(const Op& failed);
   [[nodiscard]] std::optional<Write> missing_from(const Value& key, const Value& state) const;
 
   const bool orders_session_writes_;

@@ -31,6 +31,7 @@ void WarmAnswers::doubt(const Op& invoke) {
     if (f == "r") continue;
     Doubts& doubts = doubts_[key];
     doubts.values.insert(value);
+    doubts.may_be_deleted = doubts.may_be_deleted || f == "delete";
     if (f != "w" && value.as_int() != nullptr)
       doubts.amounts += std::abs(std::clamp(*value.as_int(), -kAmountMax, kAmountMax));
   }
@@ -39,6 +40,7 @@ void WarmAnswers::doubt(const Op& invoke) {
 bool WarmAnswers::is_lost(const Value& key, const Value& warm, const Value& cold) const {
   static const Doubts none;
   const Doubts& doubts = doubts_.contains(key) ? doubts_.at(key) : none;
+  if (cold.is_nil() && doubts.may_be_deleted) return false;
   if (const Value::List* before = warm.as_list()) {
     std::set<Value> kept = doubts.values;
     if (const Value::List* after = cold.as_list()) kept.insert(after->begin(), after->end());

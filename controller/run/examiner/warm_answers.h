@@ -25,6 +25,7 @@ class WarmAnswers {
   };
   struct Doubts {
     std::set<Value> values;
+    bool may_be_deleted = false;
     std::int64_t amounts = 0;  ///< by which a counter may have moved
   };
 

@@ -90,6 +90,13 @@ TEST(ProgramClient, ACasThatIsOkAndFalseIsNoSuccess) {
   EXPECT_EQ(outcome_of_answer("cas", "x", change, R"({"type":"ok","value":true})").type, OpType::kOk);
 }
 
+TEST(ProgramClient, SortsTheRowsOfAQuery) {
+  const Value query = *parse_json(R"([["rp",["between",1,9],null]])");
+  const char* const answer = R"({"type":"ok","value":[["rp",["between",1,9],[[2,[5]],[1,[7,3]]]]]})";
+  EXPECT_EQ(print_json(outcome_of_answer("txn", {}, query, answer).value),
+            R"([["rp",["between",1,9],[[1,[7,3]],[2,[5]]]]])");
+}
+
 /// The nodes that a client with `retry` asks, if each gives this answer.
 std::string nodes_retried(const char* f, const char* answer, bool elsewhere = true) {
   ProgramClientOptions options;
