@@ -35,8 +35,10 @@ Value range_step(const char* f, std::int64_t group, std::int64_t first, std::int
 }  // namespace
 
 std::optional<Op> QueriesWorkload::next(Rng& rng, ProcessId process) {
-  if (options_.alter_every > 0 && since_alter_++ == options_.alter_every) {
+  // A change that overtook the one before it could drop the only index.
+  if (options_.alter_every > 0 && !is_altering_ && since_alter_++ == options_.alter_every) {
     since_alter_ = 0;
+    is_altering_ = true;
     return make_op(process, queries::kAlter, {}, kSchemaChanges[change_]);
   }
   Value::List steps;
@@ -83,6 +85,7 @@ Value QueriesWorkload::write_step(Rng& rng, std::int64_t group) {
 
 void QueriesWorkload::completed(const Op& invoke, const Op& completion) {
   if (invoke.f == queries::kAlter) {
+    is_altering_ = false;
     if (completion.type == OpType::kOk && invoke.value == Value(kSchemaChanges[change_]))
       change_ = (change_ + 1) % kSchemaChanges.size();
     return;

@@ -59,6 +59,7 @@ class QueriesWorkload : public PooledWorkload {
   const Options options_;
   std::map<std::int64_t, Group> groups_;
   std::uint32_t since_alter_ = 0;
+  bool is_altering_ = false;
   std::size_t change_ = 0;  ///< The position of the next schema change in their cycle.
 };
 

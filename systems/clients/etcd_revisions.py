@@ -68,6 +68,10 @@ class Watch:
         self.responses: queue.SimpleQueue[Op] = queue.SimpleQueue()
         self.end: Optional[Op] = None
         self.socket.settimeout(None)
+        # A member that loses its power closes no connection. It resets this one only when something arrives.
+        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for option, value in (socket.TCP_KEEPIDLE, 1), (socket.TCP_KEEPINTVL, 1), (socket.TCP_KEEPCNT, 120):
+            self.socket.setsockopt(socket.IPPROTO_TCP, option, value)
         threading.Thread(target=self.receive, args=(connection, stream), daemon=True).start()
 
     def receive(self, connection: etcd.Connection, stream: http.client.HTTPResponse) -> None:

@@ -61,6 +61,10 @@ class Client(base.Client):
         return text
 
     def on_setup(self, op: Op) -> None:
+        # To create a bucket that exists needs a further permission, and may reset who has access to it.
+        with contextlib.suppress(ServerError):
+            self.ask(op, "HEAD")
+            return
         try:
             self.ask(op, "PUT")
         except ServerError as error:
