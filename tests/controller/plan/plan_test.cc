@@ -347,10 +347,11 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:3: unknown key 'operations'; allowed: name, keys, operations_per_key, "
                 "concurrency_per_key, values, value_size, mix, skew. Did you mean 'operations_per_key'?"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 1s, f: jump, key: a}",
-                "plan.yaml:5: workload.operations[0].f is 'jump'; allowed: read, write, cas"},
+                "plan.yaml:5: workload.operations[0].f is 'jump'; allowed: read, write, cas, delete"},
         Refused{
             "version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 1s, f: cas, key: a, value: b}",
-            "plan.yaml:5: workload.operations[0].value does not match the operation. Give no value for read, "
+            "plan.yaml:5: workload.operations[0].value does not match the operation. Give no value for read "
+            "and delete, "
             "a string for write, and [expected, new] for cas"},
         Refused{"version: 1\nworkload:\n  name: script\n  operations:\n    - {at: 2m, f: read, key: a}",
                 "plan.yaml:5: workload.operations[0].at is 2m; allowed: up to time_limit, which is 1m"},
