@@ -19,9 +19,12 @@ struct Cell {
 
 class ListPool {
  public:
-  /// The number of the list. A new one gets the next number. Requires: `items` is not of this pool.
-  [[nodiscard]] std::uint32_t add(std::span<const Cell> items);
-  [[nodiscard]] std::optional<std::uint32_t> find(std::span<const Cell> items) const;
+  static constexpr std::uint32_t kNoList = UINT32_MAX;
+
+  /// The number of the list. A new one gets the next number. `inner`: the highest number of a list among the
+  /// items. Requires: `items` is not of this pool.
+  [[nodiscard]] std::uint32_t add(std::span<const Cell> items, std::uint32_t inner);
+  [[nodiscard]] std::optional<std::uint32_t> find(std::span<const Cell> items, std::uint32_t inner) const;
   /// Valid until the next list is added.
   [[nodiscard]] std::span<const Cell> at(std::uint64_t number) const {
     return {items_.data() + ends_[number], items_.data() + ends_[number + 1]};
@@ -38,11 +41,16 @@ class ListPool {
 
   /// The slot of the list, or the free one where it belongs.
   [[nodiscard]] std::size_t slot_of(std::span<const Cell> items, std::uint32_t hash) const;
+  [[nodiscard]] std::uint32_t append(std::span<const Cell> items);
   void grow();
 
   std::vector<Cell> items_;                ///< of all lists, one after the other
   std::vector<std::uint64_t> ends_ = {0};  ///< where each begins, and at last where the last one ends
+  /// For each list, the first one that had it as `inner`, or kNoList. That one has no slot, which saves a
+  /// cache miss, because an inner list is usually a recent one.
+  std::vector<std::uint32_t> first_outer_;
   std::vector<Slot> slots_ = std::vector<Slot>(16);
+  std::size_t slots_used_ = 0;
 };
 
 }  // namespace ordeal

@@ -97,7 +97,7 @@ std::optional<Cell> ValuePool::find(const Value& value) const {
       if (!found) return std::nullopt;
       items.push_back(*found);
     }
-    const std::optional<std::uint32_t> number = lists_.find(items);
+    const std::optional<std::uint32_t> number = lists_.find(items, newest_list(items));
     return number ? std::optional(make(kList, *number)) : std::nullopt;
   }
   const auto at = other_index_.find(value);

@@ -7,6 +7,7 @@
 #include "checkers/list_pool.h"
 #include "common/value.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -24,7 +25,9 @@ class ValuePool {
   [[nodiscard]] Cell string(std::string_view text);
   [[nodiscard]] Cell pair(Cell first, Cell second);
   /// Requires: `items` is not a result of as_list.
-  [[nodiscard]] Cell list(std::span<const Cell> items) { return make(kList, lists_.add(items)); }
+  [[nodiscard]] Cell list(std::span<const Cell> items) {
+    return make(kList, lists_.add(items, newest_list(items)));
+  }
   [[nodiscard]] Cell cell(const Value& value);
 
   /// The cell that the value has already; nothing when it is not in the pool.
@@ -60,6 +63,13 @@ class ValuePool {
   static Cell make(Kind kind, std::uint64_t rest) { return {rest << kKindBits | kind}; }
   static Kind kind_of(Cell cell) { return static_cast<Kind>(cell.bits & ((1U << kKindBits) - 1)); }
   static std::uint64_t rest_of(Cell cell) { return cell.bits >> kKindBits; }
+  static std::uint32_t newest_list(std::span<const Cell> items) {
+    std::int64_t newest = -1;
+    for (const Cell item : items) {
+      if (kind_of(item) == kList) newest = std::max(newest, static_cast<std::int64_t>(rest_of(item)));
+    }
+    return newest < 0 ? ListPool::kNoList : static_cast<std::uint32_t>(newest);
+  }
 
   [[nodiscard]] std::string_view string_at(std::uint64_t number) const {
     return std::string_view(text_).substr(string_end_[number], string_end_[number + 1] - string_end_[number]);

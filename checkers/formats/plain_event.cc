@@ -38,7 +38,9 @@ Cell PlainEventWriter::key(const PlainValue& value) {
 inline Cell PlainEventWriter::key(const PlainScalar& scalar) {
   if (scalar.kind != PlainScalar::Kind::kString || scalar.text.empty())
     return plain_cell(scalar, table_.pool());
-  auto& [text, cell] = keys_[static_cast<unsigned char>(scalar.text.back()) % kRecent];
+  auto& [text, cell] = keys_[(static_cast<unsigned char>(scalar.text.back()) + 10 * scalar.text.size() +
+                              3 * static_cast<unsigned char>(scalar.text.front())) %
+                             kRecent];
   if (same_text(text, scalar.text)) return cell;
   text = scalar.text;
   return cell = table_.pool().string(text);

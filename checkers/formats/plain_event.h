@@ -91,7 +91,7 @@ class PlainEventWriter {
 
   HistoryTable& table_;
   std::array<std::pair<std::string_view, OpName>, kRecent> names_{};  ///< by their last byte
-  std::array<std::pair<std::string_view, Cell>, kRecent> keys_{};     ///< by their last byte
+  std::array<std::pair<std::string_view, Cell>, kRecent> keys_{};     ///< by their length and ends
   std::vector<Cell> items_;  ///< of the lists that nested_value has not ended yet
 };
 
