@@ -126,6 +126,16 @@ struct Describe {
   }
   Value::Map operator()(const TransferFault& fault) const { return {{"node", node_name(fault.target)}}; }
   Value::Map operator()(const MembersFault& fault) const {
+    if (fault.lasting) {
+      std::vector<NodeId> nodes = fault.removed;
+      nodes.insert(nodes.end(), fault.added.begin(), fault.added.end());
+      return {{"shape", fault.added.empty()     ? "remove"
+                        : fault.removed.empty() ? "add"
+                                                : "replace"},
+              {"nodes", JsonFields::value_of(nodes)},
+              {"added", JsonFields::value_of(fault.added)},
+              {"voters", JsonFields::value_of(fault.voters)}};
+    }
     const bool demotes = !fault.learners.empty();
     return {{"shape", demotes ? "demote" : "remove"},
             {"nodes", JsonFields::value_of(demotes ? fault.learners : fault.removed)},

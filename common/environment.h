@@ -149,7 +149,10 @@ struct TransferFault {
 struct MembersFault {
   std::vector<NodeId> voters;
   std::vector<NodeId> learners;
-  std::vector<NodeId> removed = {};  ///< the other nodes, for those who read the history
+  std::vector<NodeId> removed = {};  ///< the other nodes, or of a lasting change those that leave
+  std::vector<NodeId> added = {};    ///< of a lasting change
+  /// It is of an external system, and is never undone. The run loop turns it into MemberSteps.
+  bool lasting = false;
 };
 /// A fault that an external system declares as commands. Only the injector that runs those can apply it.
 struct CommandFault {
@@ -247,10 +250,25 @@ struct ProbeFault {
 };
 /// Removes every fault and probes that each ordered pair of nodes can talk and every node answers.
 struct HealAll {};
+/// A step towards other members of an external system. kUnsupported: its command is missing or prints
+/// nonsense. kList gives the names that it printed, in order, as `members` of the measurement.
+struct MemberStep {
+  enum class Action : std::uint8_t { kList, kAdd, kRemove, kRestart };
+
+  Action action = Action::kList;
+  NodeId node;    ///< that is asked, or restarted
+  NodeId member;  ///< that is added or removed
+  /// What the system's lists are made of. After a restart with none, the node runs no program.
+  std::vector<NodeId> members = {};
+  bool wipes = false;     ///< of kRestart
+  std::string task = {};  ///< of kRestart: what the supervisor runs from then on. The system fills it in
+
+  friend bool operator==(const MemberStep&, const MemberStep&) = default;
+};
 
 struct EnvironmentRequest {
   EnvironmentRequestId id;
-  std::variant<ApplyFault, RemoveFault, ProbeFault, HealAll> verb;
+  std::variant<ApplyFault, RemoveFault, ProbeFault, HealAll, MemberStep> verb;
 };
 
 enum class EnvironmentOutcome : std::uint8_t {

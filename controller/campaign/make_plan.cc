@@ -8,6 +8,7 @@
 #include "controller/env/application/application.h"
 #include "controller/plan/expectations.h"
 #include "controller/plan/listed_faults.h"
+#include "controller/plan/member_rules.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/plan_rules.h"
 #include "controller/plan/protocol_rules.h"
@@ -282,7 +283,7 @@ Status name_nodes_of_system(const SystemDescription& system, const PlanOptions& 
       fmt::format("{}: {} {}", place.empty() ? "plan" : place, problem->path, problem->message));
 }
 
-/// The plan gets the system's number of nodes where nobody says another.
+/// A system that could not be read earlier gives its number of nodes now.
 Status load_system_of(const std::optional<SystemDescription>& described, const PlanOptions& options,
                       MadePlan& made) {
   Plan& plan = made.plan;
@@ -296,7 +297,7 @@ Status load_system_of(const std::optional<SystemDescription>& described, const P
   // The message may quote a line of the system's files.
   if (!system.ok()) return Error{system.error().code, env::Secrets::by_form().mask(system.error().message)};
   made.system = *std::move(system);
-  if (!options.nodes && !plan_says(made.given, "nodes"))
+  if (!described && !options.nodes && !plan_says(made.given, "nodes"))
     plan.nodes = made.system->usual_nodes().value_or(plan.nodes);
   return check_plan(plan);
 }
@@ -318,6 +319,10 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
       (options.any_workload || (!says("workload") && !plan_says(*system_plan, "workload"))))
     plan.workload.name = system->first_workload;
   if (Status status = apply_overrides(options, plan); !status.ok()) return status.error();
+  if (system && system->members && !options.nodes && !says("nodes")) {
+    plan.nodes += plan.spares;
+    if (!says("spares")) add_usual_spares(plan);
+  }
   if (system && !options.simulated) {
     if (Status status = name_nodes_of_system(*system, options, *made); !status.ok()) return status.error();
   }

@@ -1,6 +1,7 @@
 #include "controller/campaign/random_defaults.h"
 
 #include "controller/plan/components.h"
+#include "controller/plan/member_rules.h"
 #include "controller/plan/round_rules.h"
 #include "controller/systems/external/own_parts.h"
 
@@ -16,7 +17,7 @@ constexpr std::array kShapesSince06 = {
     FaultShape::kPacketsCorrupt, FaultShape::kDiskError,    FaultShape::kDiskShortWrite,
     FaultShape::kDiskReadError,  FaultShape::kGraySlowCpu,  FaultShape::kGrayFlakyRequests,
     FaultShape::kRequestStatus,  FaultShape::kRequestDelay, FaultShape::kRequestHold,
-    FaultShape::kDnsNotFound};
+    FaultShape::kDnsNotFound,    FaultShape::kMembersAdd,   FaultShape::kMembersReplace};
 
 /// Gives each kind that has a choice of shapes, and no list yet, those for which `is_wanted` holds.
 template <class IsWanted>
@@ -80,7 +81,9 @@ void complete_shapes(const std::optional<SystemDescription>& system, const std::
     }
   }
   const bool is_http = takes_plain_http(system, plan);
-  list_shapes(plan, [&](FaultShape shape) { return shape != FaultShape::kRequestStatus || is_http; });
+  list_shapes(plan, [&](FaultShape shape) {
+    return (shape != FaultShape::kRequestStatus || is_http) && fits_members_of(plan, shape);
+  });
 }
 
 void restore_stored_shapes(Plan& plan) {

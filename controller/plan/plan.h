@@ -79,6 +79,13 @@ inline constexpr Duration kFaultLengthMin = milliseconds(1);
 /// The member of a plan's `system` that says its level. No option can be called so.
 inline constexpr const char* kSystemPromise = "promises";
 
+struct MembersPlan {
+  std::uint32_t min = 1;
+  bool starts_first = false;  ///< a node must run before it is added
+
+  friend bool operator==(const MembersPlan&, const MembersPlan&) = default;
+};
+
 /// A system that is not ours (docs/formats/system.md).
 struct SystemPlan {
   std::string folder;  ///< absolute; empty: the nodes are ours
@@ -109,6 +116,8 @@ struct SystemPlan {
   std::map<NodeId, Duration> grace_periods = {};
   /// The nodes run already, so the file of an application is not read. By who runs it.
   bool is_attached = false;
+  /// None: its members cannot be changed. By system.yaml.
+  std::optional<MembersPlan> members = {};
   /// The names of the system's own faults. By system.yaml.
   std::vector<std::string> own_faults = {};
   /// The system's own faults that stop their nodes. By system.yaml.
@@ -156,6 +165,7 @@ struct Plan {
   SystemPlan system;
   std::optional<MaelstromPlan> maelstrom = {};  ///< in place of `protocol` and `system`
   std::uint32_t nodes = 5;
+  std::uint32_t spares = 0;  ///< the last of `nodes`. They run no program until the fault `members` adds them
   Duration time_limit = seconds(60);
   bool stop_at_violation = false;  ///< end the load at the first answer that nothing explains
   std::optional<std::uint64_t> seed;

@@ -254,6 +254,7 @@ std::string print_plan(const Plan& plan) {
       fmt::format("version: 1\nname: {}\nprotocol: {}\nnodes: {}\ntime_limit: {}\nstop_at_violation: {}\n",
                   quoted_yaml(plan.name), plan.protocol, plan.nodes, print_duration(plan.time_limit),
                   plan.stop_at_violation);
+  if (plan.spares > 0) out += fmt::format("spares: {}\n", plan.spares);
   if (plan.seed) out += fmt::format("seed: {}\n", *plan.seed);
   for (std::size_t i = 0; i < plan.system.node_names.size(); ++i)
     out += fmt::format("# n{} is {}\n", i + 1, plan.system.node_names[i]);

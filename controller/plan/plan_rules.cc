@@ -7,6 +7,7 @@
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/maelstrom_rules.h"
+#include "controller/plan/member_rules.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/policy_rules.h"
 #include "controller/plan/protocol_rules.h"
@@ -361,6 +362,7 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
       [&] { return find_problem_of_rounds(plan); },
       [&] { return check_faults(plan); },
       [&] { return find_problem_of_powers(plan); },
+      [&] { return find_problem_of_members(plan); },
       [&] { return find_problem_of_settings(plan); },
       [&] { return find_problem_of_locks(plan); },
       [&] { return check_plants(plan); },

@@ -357,6 +357,7 @@ Plan read_plan(const YamlNode& root) {
             part_field("system", plan.system, read_system),
             part_field("maelstrom", plan, read_maelstrom),
             integer_field("nodes", plan.nodes),
+            integer_field("spares", plan.spares),
             part_field("time_limit", plan.time_limit, read_time_limit),
             boolean_field("stop_at_violation", plan.stop_at_violation),
             integer_field("seed", plan.seed),

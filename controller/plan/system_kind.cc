@@ -27,12 +27,13 @@ Endurance builtin_endurance(const Plan& plan) {
   return builtin_row(plan).endurance(config);
 }
 
-/// What faults may ask of a system that is not ours: its client says who leads, and no more is known.
+/// What faults may ask of a system that is not ours: its client says who leads.
 const ProtocolRow& foreign_row(const Plan& /*plan*/) {
   static const ProtocolRow row = [] {
     ProtocolRow foreign{};
     foreign.name = "an external system";
     foreign.powers.leader = true;
+    foreign.powers.members = true;  // Only its system.yaml can tell.
     return foreign;
   }();
   return row;

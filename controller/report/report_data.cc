@@ -7,6 +7,7 @@
 #include "controller/report/reasons.h"
 #include "controller/store/document.h"
 #include "controller/timeline/events.h"
+#include "controller/timeline/members.h"
 #include "controller/timeline/wording.h"
 
 #include <boost/json.hpp>
@@ -132,6 +133,14 @@ Value::List faults_json(const ReportData& data) {
   return out;
 }
 
+Value::List absences_json(const ReportData& data) {
+  Value::List out;
+  for (const auto& [node, from, to] : absences_of(data.faults, data.nodes, data.digest.end))
+    out.emplace_back(
+        Value::Map{{"node", JsonFields::value_of(node.value())}, {"from_ns", from.ns()}, {"to_ns", to.ns()}});
+  return out;
+}
+
 Value::List leaders_json(const std::vector<LeaderInterval>& leaders) {
   Value::List out;
   for (const LeaderInterval& leader : leaders) {
@@ -155,6 +164,7 @@ std::string print_report_data(const ReportData& data) {
                             {"operations", operations_json(data, unit)},
                             {"slices", slices_json(data.digest.slices)},
                             {"faults", faults_json(data)},
+                            {"absences", absences_json(data)},
                             {"leaders", leaders_json(data.leaders)}};
   return print_json(document);
 }

@@ -76,7 +76,10 @@ std::string accepted_words(const Side& side) {
 
 std::vector<Split> count_sides(const HistoryTable& history, std::uint32_t nodes) {
   std::vector<Split> splits;
-  for (const FaultRecord& fault : faults_of(history)) {
+  const std::vector<FaultRecord> faults = faults_of(history);
+  // While the members change, the number of nodes on a side says nothing about a majority.
+  if (std::ranges::any_of(faults, [](const FaultRecord& fault) { return !fault.members.empty(); })) return {};
+  for (const FaultRecord& fault : faults) {
     if (!fault.traits().cuts_links || !fault.began || !fault.stop_asked) continue;
     Split split{fault.began->latest, *fault.stop_asked, sides_of(fault, nodes)};
     count_writes(history, split);

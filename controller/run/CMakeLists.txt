@@ -1,6 +1,7 @@
 ordeal_library(run
   HEADERS examiner/acknowledged_writes.h agreement.h arrivals.h client_faults.h client_pool.h cluster_watch.h counts.h examiner/crowded_nodes.h
           examiner/damage_reads.h examiner/health_watch.h examiner/entry_nodes.h examiner/examiner.h examiner/examiner_clients.h examiner/examiner_part.h fault_runner.h final_answers.h holder_faults.h holder_link.h
+          member_changes.h
           parts.h examiner/read_back.h readiness.h recorder.h examiner/recovery.h replica_log.h examiner/roll_call.h commands/same_error.h
           examiner/round_reads.h round_span.h rounds.h run_loop.h samples.h run_state.h standing_faults.h tally.h vacuous_reason.h examiner/vanished_elements.h examiner/visits.h
           examiner/cold_reads.h examiner/warm_answers.h
@@ -11,6 +12,7 @@ ordeal_library(run
           examiner/crowded_nodes.cc examiner/entry_nodes.cc examiner/examiner.cc examiner/examiner_clients.cc examiner/damage_reads.cc fault_runner.cc final_answers.cc holder_faults.cc
           holder_link.cc parts.cc examiner/read_back.cc readiness.cc examiner/recovery.cc examiner/recovery_requests.cc replica_log.cc examiner/roll_call.cc commands/same_error.cc
           fault_triggers.cc examiner/round_reads.cc rounds.cc run_excuses.cc run_loop.cc run_operations.cc run_phase.cc
+          fault_members.cc member_changes.cc run_members.cc
           standing_faults.cc tally.cc examiner/vanished_elements.cc examiner/visits.cc
           examiner/cold_reads.cc examiner/warm_answers.cc
           examiner/backlog.cc examiner/baseline.cc examiner/disk_restarts.cc examiner/examiner_part.cc fault_places.cc fault_restarts.cc examiner/quiescence.cc random_rounds.cc examiner/served_share.cc

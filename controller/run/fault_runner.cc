@@ -16,7 +16,6 @@ namespace {
 /// The environment bounds its own work well below this; an answer later than that does not count.
 constexpr Duration kRequestTimeout = seconds(45);
 constexpr Duration kChooseAgain = milliseconds(100);
-constexpr Duration kChooseGiveUp = seconds(5);
 constexpr Duration kRemoveAgain = seconds(1);
 constexpr int kRemovalsMax = 3;
 constexpr Duration kHealAgain = seconds(1);
@@ -72,7 +71,9 @@ void FaultRunner::enqueue(DueFault due, MonotonicTime now) {
   if (due.random && needs_leader && may_lack_leader_ &&
       find_fault(due.request.fault, due.request.shape) != nullptr)
     target = "one";
-  waiting_.push_back({std::move(due), now, now + kChooseGiveUp});
+  const bool has_companion = due.random && !companions_.empty() && !is_member_change(due.request);
+  Waiting waiting{std::move(due), now, now + kChooseGiveUp};
+  has_companion ? accompany(std::move(waiting), now) : waiting_.push_back(std::move(waiting));
 }
 
 void FaultRunner::stand(FaultRequest request, MonotonicTime now) {
@@ -89,7 +90,9 @@ bool FaultRunner::settled() const {
 
 void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutput& output) {
   for (const EnvironmentResult& of_clients : clients_.take_results(now)) result(of_clients, now, output);
+  leader_ = cluster.leader;
   pass_deadlines(now, output);
+  follow_change(now, output);
   for (EnvironmentRequest& request : clients_.take_requests())
     output.environment.push_back(std::move(request));
   if (stopped_) return;
@@ -103,6 +106,7 @@ void FaultRunner::run_due(MonotonicTime now, const ClusterView& cluster, RunOutp
 
 void FaultRunner::result(const EnvironmentResult& result, MonotonicTime now, RunOutput& output) {
   note_downtimes(result);
+  if (members_.take(result, now)) return;
   if (heal_open_ && heal_request_ == result.id) {
     healed(result, now, output);
     return;
@@ -166,6 +170,7 @@ std::optional<MonotonicTime> FaultRunner::next_due() const {
     if (!awaits_reads(fault)) consider(fault.deadline);
   }
   if (heal_deadline_) consider(*heal_deadline_);
+  if (const auto next = members_.next_due()) consider(*next);
   return soonest;
 }
 
@@ -190,7 +195,10 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
       continue;
     }
     Value::Map marks;
-    Result<FaultSpec> spec = choose(waiting.due, cluster, marks);
+    const bool is_change = is_member_change(waiting.due.request);
+    if (is_change && members_.is_busy()) waiting.give_up = now + kChooseGiveUp;
+    Result<FaultSpec> spec =
+        is_change ? choose_member_change(waiting.due, cluster) : choose(waiting.due, cluster, marks);
     if (spec.ok()) {
       apply(waiting.due, std::move(spec).value(), now, output, std::move(marks));
     } else if (now >= waiting.give_up || spec.error().code != ErrorCode::kUnavailable) {
@@ -212,6 +220,7 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster, 
   cluster.down =
       down(due.trigger == NodeEventKind::kNodeStarted || due.hold != 0, !damages_files(due.request));
   cluster.down.insert(cluster.down.end(), crashed_.begin(), crashed_.end());
+  show_members(cluster);
   const bool has_place = names_place(due.request.target);
   if (has_place) {
     const Result<std::string> place = choose_place(due.request, cluster);
@@ -231,8 +240,11 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster, 
   if (!spec.ok()) return spec;
   if (const NodeId node = parse_node_name(request->target); due.event != 0 && node != kNoNode)
     schedule_->set_that_node(that_node_ = node);
-  if (auto* command = std::get_if<CommandFault>(&*spec))
+  if (auto* command = std::get_if<CommandFault>(&*spec)) {
     command->stops = std::ranges::count(system_.stopping_faults, request->fault) > 0;
+    if (command->stops && std::ranges::count(system_.permanent_faults, request->fault) > 0)
+      marks.emplace("upgrade", true);
+  }
   if (auto* kill = std::get_if<KillFault>(&*spec); kill != nullptr && kill->clean) set_grace(*kill);
   if (auto* change = std::get_if<ChangeFault>(&*spec)) widen_to_components(*change);
   return spec;
@@ -264,7 +276,12 @@ void FaultRunner::apply(const DueFault& due, FaultSpec spec, MonotonicTime now, 
   if (const Value* peer = due.call.find("peer")) fault.text += " at a send to " + *peer->as_string();
   if (const Value* file = due.call.find("file"))
     fault.text += fmt::format(" at {} {}", *due.call.find("call")->as_string(), *file->as_string());
-  fault.request = ask(ApplyFault{id, std::move(spec)}, output);
+  if (is_member_change(due.request)) {
+    fault.due.length = Duration();
+    members_.begin_change(std::get<MembersFault>(spec), leader_, now);
+  } else {
+    fault.request = ask(ApplyFault{id, std::move(spec)}, output);
+  }
   await(std::move(fault), now, output);
 }
 
@@ -286,7 +303,7 @@ void FaultRunner::await(Active fault, MonotonicTime now, RunOutput& output) {
   if (!schedule_) fault.value.emplace("standing", true);
   fault.value.emplace("fault", static_cast<std::int64_t>(last_fault_.value()));
   record(verb("start", fault.due), OpType::kInvoke, fault.value, "", now, output);
-  fault.deadline = now + kRequestTimeout;
+  fault.deadline = now + (is_member_change(fault.due.request) ? kLongerThanAnyLoad : kRequestTimeout);
   ++counts_.asked;
   active_.emplace(last_fault_, std::move(fault));
 }
@@ -306,6 +323,9 @@ void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput
   if (targets_clients(fault.due.request.target)) {
     fault.request = ++last_request_;
     clients_.remove(fault.request, id, now);
+  } else if (is_member_change(fault.due.request)) {
+    fault.deadline = now;
+    return;
   } else {
     fault.request = ask(RemoveFault{id}, output);
   }
@@ -318,7 +338,16 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
                           RunOutput& output) {
   record_result(verb("start", fault.due), fault.value, result, now, output);
   if (fault.due.hold != 0) output.released.push_back(fault.due.hold);
-  if (result.outcome != EnvironmentOutcome::kVerified) miss(fault.due, fault.text, result.reason);
+  const bool took_steps =
+      result.outcome == EnvironmentOutcome::kVerified || result.measured.find("restarted") != nullptr;
+  if (took_steps && fault.value.contains("upgrade")) {
+    last_upgrade_ = fault.text;
+    ++upgrades_;
+  }
+  const bool is_unknown =
+      is_member_change(fault.due.request) && result.outcome == EnvironmentOutcome::kDeclined;
+  if (result.outcome != EnvironmentOutcome::kVerified && !is_unknown)
+    miss(fault.due, fault.text, result.reason);
   if (result.outcome == EnvironmentOutcome::kUnsupported) {
     end(id, now);  // nothing was done
     return;
@@ -326,9 +355,11 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   if (result.outcome != EnvironmentOutcome::kVerified) {
     const bool declined = result.outcome == EnvironmentOutcome::kDeclined;
     if (declined) ++counts_.skipped;
-    for (const NodeId node : declined ? std::vector<NodeId>() : nodes_in_steps(fault.spec)) ++damaged_[node];
-    output.notes.push_back(
-        fmt::format("{}: {}: {}", declined ? "declined" : "not verified", fault.text, result.reason));
+    if (is_unknown) ++counts_.unknown;
+    for (const NodeId node : declined || took_steps ? std::vector<NodeId>() : nodes_in_steps(fault.spec))
+      ++damaged_[node];
+    const char* outcome = is_unknown ? "unknown outcome" : declined ? "declined" : "not verified";
+    output.notes.push_back(fmt::format("{}: {}: {}", outcome, fault.text, result.reason));
     if (result.stays_active && !stopped_) {
       fault.stage = Stage::kInForce;
       fault.deadline = now + fault.due.length;
@@ -339,6 +370,7 @@ void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& re
   }
   ++counts_.verified;
   fault.verified = true;
+  if (fault.due.change_after) enqueue_companion(now + *fault.due.change_after);
   if (fault.value.contains("restart")) {
     ++counts_.restarts;
   } else {
@@ -358,7 +390,9 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
                           RunOutput& output) {
   record_result(verb("stop", fault.due), fault.value, result, now, output);
   const DiskFault* damage = as_damage(fault.spec);
-  const bool is_permanent = std::ranges::count(system_.permanent_faults, fault.due.request.fault) > 0;
+  // A fault that starts its node means it to serve.
+  const bool is_permanent = std::ranges::count(system_.permanent_faults, fault.due.request.fault) > 0 &&
+                            !fault.value.contains("upgrade");
   for (const NodeId node : fault.verified ? nodes_concerned(fault.spec) : std::vector<NodeId>()) {
     if (total_at_heal(result, node, "obeyed") == Value(0))
       output.notes.push_back(node_name(node) + " did not stop within its grace period, and was killed");
@@ -377,7 +411,8 @@ void FaultRunner::removed(FaultId id, Active& fault, const EnvironmentResult& re
   // A node that does not come back from a cold restart accuses nobody.
   if (result.outcome == EnvironmentOutcome::kVerified || has_restarted_cold_) {
     if (fault.verified) ++counts_.healed;
-    if (!fault.value.contains("restart")) output.steps.push_back(kNoteHealed + fault.text);
+    if (!fault.value.contains("restart") && !is_member_change(fault.due.request))
+      output.steps.push_back(kNoteHealed + fault.text);
     // A rolling event ends at a node that does not come back: going on would take down two at once.
     const auto has_crashed = [this](NodeId node) { return crashed_.contains(node); };
     if (fault.due.then && std::ranges::none_of(nodes_down(fault.spec), has_crashed))
@@ -431,7 +466,7 @@ void FaultRunner::end(FaultId id, MonotonicTime now) {
   }
   release(it->second.spec, now);
   last_end_ = now;
-  if (it->second.due.random) schedule_->random_ended(now - schedule_start_);
+  if (it->second.due.random && !it->second.due.is_companion) schedule_->random_ended(now - schedule_start_);
   active_.erase(it);
 }
 
@@ -454,7 +489,12 @@ void FaultRunner::pass_deadlines(MonotonicTime now, RunOutput& output) {
         applied(id, fault, no_answer(fault.request), now, output);
         break;
       case Stage::kRemoving:
-        removed(id, fault, no_answer(fault.request), now, output);
+        // A change of members has nothing to heal.
+        removed(id, fault,
+                is_member_change(fault.due.request)
+                    ? EnvironmentResult{{}, EnvironmentOutcome::kVerified, "", now, now, Value()}
+                    : no_answer(fault.request),
+                now, output);
         break;
       case Stage::kInForce:
       case Stage::kRemoveAgain:
@@ -502,7 +542,7 @@ void FaultRunner::record_skipped(const DueFault& due, std::string_view reason, M
                          fmt::format("{} {}: {}", due.request.fault, due.request.target, reason));
   miss(due, fmt::format("{} {}", due.request.fault, due.request.target), reason);
   if (due.then) schedule_->follow(*due.then, now - schedule_start_);
-  if (due.random) schedule_->random_ended(now - schedule_start_);
+  if (due.random && !due.is_companion) schedule_->random_ended(now - schedule_start_);
 }
 
 void FaultRunner::miss(const DueFault& due, std::string_view what, std::string_view reason) {

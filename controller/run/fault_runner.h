@@ -9,6 +9,7 @@
 // gone, which the environment tells by answering its ApplyFault again. It is then recorded and removed anew.
 
 #include "controller/run/client_faults.h"
+#include "controller/run/member_changes.h"
 #include "controller/run/recorder.h"
 #include "controller/run/run_loop.h"
 #include "nemesis/faults/schedule.h"
@@ -29,20 +30,23 @@ class FaultRunner {
     std::uint64_t verified = 0;  ///< seen in force
     std::uint64_t healed = 0;    ///< of these, seen gone
     std::uint64_t skipped = 0;   ///< of those asked: could not be and never begun, or declined by the cluster
+    std::uint64_t unknown = 0;   ///< of those skipped: changes of members that were given up
     std::uint64_t restarts = 0;  ///< of those verified
     std::uint64_t came_back = 0;  ///< of those asked and verified: nobody injected them again
   };
 
   /// The references are the run's and must outlive this.
   /// `may_lack_leader`: until some node leads, random faults take any node for the leader or a follower.
-  FaultRunner(const SystemPlan& system, bool may_lack_leader, Rng rng, Recorder& recorder,
-              ClientFaults& clients)
-      : system_(system),
+  FaultRunner(const Plan& plan, bool may_lack_leader, Rng rng, Recorder& recorder, ClientFaults& clients)
+      : system_(plan.system),
         is_external_(may_lack_leader),
         may_lack_leader_(may_lack_leader),
         rng_(rng),
         recorder_(recorder),
-        clients_(clients) {}
+        clients_(clients),
+        members_(plan) {
+    plan_companions(plan);
+  }
 
   /// Injects a fault that stays until `stop`. Requires: `begin` was not called yet.
   void stand(FaultRequest request, MonotonicTime now);
@@ -71,6 +75,9 @@ class FaultRunner {
   [[nodiscard]] bool has_restarted_cold() const { return has_restarted_cold_; }
   /// The nodes that a fault of the plan has hit, and whether it ended their process or touched their disk.
   [[nodiscard]] const std::map<NodeId, bool>& struck() const { return struck_; }
+  /// The latest fault that has started its nodes anew for good, in words. Empty: none has.
+  [[nodiscard]] const std::string& last_upgrade() const { return last_upgrade_; }
+  [[nodiscard]] std::uint64_t upgrades() const { return upgrades_; }
   /// The nodes of an external system whose writes a fault has failed or cut short.
   [[nodiscard]] const std::set<NodeId>& failed_writers() const { return failed_writers_; }
   /// When the disk fault was healed of which the node may still exit. None: its process has met none.
@@ -84,6 +91,12 @@ class FaultRunner {
 
   /// Numbers a request and sends it. `result` ignores the answer to one that is not its own.
   [[nodiscard]] EnvironmentRequestId ask(decltype(EnvironmentRequest::verb) verb, RunOutput& output);
+
+  // The members of an external system: fault_members.cc.
+  [[nodiscard]] MemberChanges& members() { return members_; }
+  [[nodiscard]] const MemberChanges& members() const { return members_; }
+  /// Goes on with the task of `members`, and gives its result when it ends.
+  [[nodiscard]] std::optional<EnvironmentResult> run_members(MonotonicTime now, RunOutput& output);
 
   void place(Placement placement) { placement_ = std::move(placement); }
   /// A planned change is under way. Only the platform can end it.
@@ -148,6 +161,8 @@ class FaultRunner {
   [[nodiscard]] std::vector<std::string> in_force() const;
 
  private:
+  static constexpr Duration kChooseGiveUp = seconds(5);
+
   enum class Stage { kApplying, kInForce, kRemoving, kRemoveAgain };
   struct Active {
     DueFault due;
@@ -174,6 +189,17 @@ class FaultRunner {
   void miss_triggers(RunOutput& output);
   /// In a round, later faults may refer to the node.
   [[nodiscard]] Result<FaultRequest> with_named_node(FaultRequest request, const ClusterView& cluster);
+
+  [[nodiscard]] bool is_member_change(const FaultRequest& request) const;
+  void plan_companions(const Plan& plan);
+  void enqueue_companion(MonotonicTime at);
+  /// Queues a random fault, together with a change of members.
+  void accompany(Waiting fault, MonotonicTime now);
+  /// Whether an active fault acts on the node's process or machine.
+  [[nodiscard]] bool is_struck_itself(NodeId node) const;
+  void show_members(ClusterView& cluster) const;
+  [[nodiscard]] Result<FaultSpec> choose_member_change(const DueFault& due, ClusterView cluster);
+  void follow_change(MonotonicTime now, RunOutput& output);
 
   void try_waiting(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
   [[nodiscard]] Result<FaultSpec> choose(const DueFault& due, ClusterView cluster, Value::Map& marks);
@@ -220,6 +246,9 @@ class FaultRunner {
   Rng rng_;
   Recorder& recorder_;
   ClientFaults& clients_;
+  MemberChanges members_;
+  std::map<std::string, std::vector<FaultRequest>> companions_;  ///< the random changes of members, by shape
+  NodeId leader_;                                                ///< as of the latest `run_due`
   std::optional<FaultSchedule> schedule_;
   MonotonicTime schedule_start_;
   std::vector<ArmedCall> armed_;  ///< as the environment was last told
@@ -243,6 +272,8 @@ class FaultRunner {
   std::set<NodeId> crashed_;
   std::set<NodeId> failed_writers_;
   std::map<NodeId, bool> struck_;
+  std::string last_upgrade_;
+  std::uint64_t upgrades_ = 0;
   bool has_restarted_cold_ = false;
   std::map<NodeId, MonotonicTime> shaken_;
   std::map<NodeId, int> damaged_;  ///< for good, and how often

@@ -77,6 +77,7 @@ bool RandomRounds::begin_outage(MonotonicTime now) {
 void RandomRounds::begin_round(MonotonicTime now) {
   ++round_;
   fault_.clear();
+  upgrades_before_ = faults_.upgrades();
   began_ = now;
   overdue_since_.reset();
   restarted_.reset();
@@ -130,6 +131,8 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
       return true;
     case Stage::kFault:
       if (fault_.empty()) fault_ = fmt::format("{}", fmt::join(faults_.in_force(), ", "));
+      // An upgrade whose new program never answers cannot be verified.
+      if (fault_.empty() && faults_.upgrades() > upgrades_before_) fault_ = faults_.last_upgrade();
       if (faults_.quiet()) begin_recovery(now.monotonic, output);
       return true;
     case Stage::kRecovery:

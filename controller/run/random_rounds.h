@@ -78,6 +78,7 @@ class RandomRounds {
   DueFault due_;
   bool is_long_ = false;
   std::string fault_;  ///< in words. Empty: it was not verified
+  std::uint64_t upgrades_before_ = 0;
   MonotonicTime began_;
   std::optional<MonotonicTime> overdue_since_;  ///< on a busy machine
   std::optional<MonotonicTime> restarted_;

@@ -17,6 +17,8 @@ RunLoop::State::Exit RunLoop::State::judge_exit(const NodeDeath& death, bool was
   const NodeId node = death.node;
   if (faults.has_restarted_cold()) return Exit::kAfterTheChecks;
   if (!death.cause.empty()) return Exit::kByPlatform;
+  if (faults.members().is_outside(node) && !death.bad_access)
+    return death.outside ? Exit::kAskedFor : Exit::kOfNonMember;
   if (death.outside) {
     // The news may come only after the heal.
     const bool is_planned = faults.may_have_killed(node) || (was_stopped && death.lead > Duration());
@@ -54,6 +56,11 @@ void RunLoop::State::on(const NodeDeath& death) {
       return faults.crashed(death.node);
     case Exit::kByPlatform:
       return record_platform_end(death);
+    case Exit::kOfNonMember:
+      record_exit(kNodeExited, death);
+      output->steps.push_back(fmt::format("{} exited with {}. It is not a full member, so it may",
+                                          node_name(death.node), death.how));
+      return faults.members().exited(death.node);
     case Exit::kAtDamage:
       return stop_at_damage(death);
     case Exit::kDuringFault:

@@ -19,6 +19,8 @@ namespace ordeal {
 namespace {
 
 constexpr Duration kFaultsGoneTimeout = seconds(45);  ///< above the time-out of one request
+/// With its last command, that is still below the limit above.
+constexpr Duration kLastChangeTimeout = seconds(30);
 constexpr Duration kLostNodeHealTimeout = seconds(3);
 /// So that not every final read meets an election. Who needs longer is asked by them: what is in the history
 /// counts.
@@ -65,8 +67,7 @@ RunLoop::State::State(Plan the_plan, std::uint64_t seed, std::unique_ptr<Workloa
       readiness(clients, plan, *workload),
       cluster(plan.nodes),
       agreement(plan.nodes, at),
-      faults(plan.system, system_kind(plan).has_client_programs, rng.split("faults"), recorder,
-             clients.faults()),
+      faults(plan, system_kind(plan).has_client_programs, rng.split("faults"), recorder, clients.faults()),
       standing(plan.standing_faults, faults),
       arrivals(plan.load, at, rng.split("arrivals")),
       answers(plan, *workload),
@@ -185,6 +186,8 @@ bool RunLoop::State::run_starting() {
   if (is_ready()) {
     if (!examiner.run_baseline(now, *output)) return false;
     if (examiner.has_given_up()) return begin_done(), true;
+    if (!run_first_views()) return false;
+    if (first_views && first_views->outcome != EnvironmentOutcome::kVerified) return begin_done(), true;
     if (!standing.run_due(now.monotonic, cluster.view(), *output)) return false;
     if (!standing.failure()) return begin_load(), true;
     tally.blame(
@@ -281,6 +284,8 @@ void RunLoop::State::begin_healing() {
         fmt::format("the open loop was {} behind its schedule when the load ended", to_text(late)));
   }
   faults.stop(now.monotonic, *output);
+  const bool may_be_valid = !interrupted && !violation && !had_crash;
+  faults.members().end_by(now.monotonic + (may_be_valid ? kLastChangeTimeout : Duration()));
   if (!stopped_at_violation && !had_crash) rounds.load_ended();
   output->steps.push_back(load_began ? kNoteLoadEnded : "healing");
 }
@@ -309,6 +314,7 @@ bool RunLoop::State::run_healing() {
   hurried = hurried || (stops_at_crash() && faults.count_crashed() * 2 >= plan.nodes);
   has_recovered = has_recovered || examiner.run_recovery(now, *output);
   if (!hurried && (!has_recovered || (!examiner.is_in_charge() && !has_settled()))) return false;
+  if (!run_last_views()) return false;
   if (!powers.merges) return begin_final_reads(), true;
   enter(RunPhase::kConverging);
   agreement.begin(now.monotonic, *recovery_start, plan.expect_recovery);
@@ -448,6 +454,7 @@ RunOutput RunLoop::step(Now now, const RunInput& input) {
     while (state.run_phase()) {
     }
     state.follow_damage();
+    state.follow_members();
     if (state.load_began) state.examiner.watch(state.now, state.faults.none_active(), output);
   }
   output.finished = state.phase == RunPhase::kDone;

@@ -55,6 +55,7 @@ struct RunLoop::State {
     kAskedFor,        ///< a fault has stopped the node
     kAfterTheChecks,  ///< during the examiner's cold reads
     kByPlatform,
+    kOfNonMember,
     kAtDamage,
     kDuringFault,
     kAfterDiskFault,
@@ -76,6 +77,12 @@ struct RunLoop::State {
   void follow_damage();
   void follow_unseen_repairs();
   void name_stopped_nodes();
+
+  // Members: run_members.cc. The last two are true when they are over.
+  void follow_members();
+  [[nodiscard]] std::optional<EnvironmentResult> compare_members(Duration limit);
+  [[nodiscard]] bool run_first_views();
+  [[nodiscard]] bool run_last_views();
 
   // The phases, each until it is over: then true, and the next one has begun.
   bool run_phase();
@@ -150,6 +157,10 @@ struct RunLoop::State {
   std::set<NodeId> stopped_nodes;            ///< the history says so
   std::set<NodeId> broken_nodes;             ///< they exited of a fault whose heal starts them again
   std::map<NodeId, MonotonicTime> repaired;  ///< stopped nodes that never show life, and when they restarted
+
+  std::optional<EnvironmentResult> first_views;  ///< of the members, once they were compared
+  bool has_last_views = false;
+  bool has_broken_command = false;  ///< of `members`; the tally knows
 
   std::optional<LiveRegisters> live;       ///< until the load is over or something was found
   std::optional<LiveViolation> violation;  ///< set once

@@ -90,7 +90,7 @@ void World::environment(EnvironmentRequest request) {
         const auto fault = faults_.find(probe.fault);
         seen = fault != faults_.end() && !waiting_.contains(probe.fault) && in_force(fault->second);
       },
-      [&](const HealAll&) { heal_everything(); });
+      [&](const HealAll&) { heal_everything(); }, [&](const MemberStep&) { seen = false; });
   if (waits) return;
   if (!seen) {
     result.outcome = EnvironmentOutcome::kUnverified;

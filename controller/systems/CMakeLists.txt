@@ -20,7 +20,7 @@ ordeal_library(systems
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/included_clients.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/shell_variables.h external/system_folder.h external/system_plan.h external/system_secrets.h
           external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
-          external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/node_stops.h external/node_task.h external/system_programs.h
+          external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/member_commands.h external/node_stops.h external/node_task.h external/system_programs.h
           commands/command_setup.h commands/command_settings.h commands/component_command.h commands/preparation.h application/system_components.h maelstrom/maelstrom_system.h
   SOURCES catalog.cc holder_process.cc holders.cc secrets.cc
           builtin/builtin_system.cc builtin/ordeal_system.cc
@@ -35,7 +35,7 @@ ordeal_library(systems
           application/compose_file.cc application/kubernetes_objects.cc application/kubernetes_rules.cc
           application/compose_keys.cc application/read_application.cc
           application/compose_outline.cc application/entries.cc application/kubernetes_changes.cc application/kubernetes_outline.cc
-          external/client_keys.cc external/included_clients.cc ${CMAKE_CURRENT_BINARY_DIR}/included_client_files.cc
+          external/client_keys.cc external/member_commands.cc external/member_keys.cc external/included_clients.cc ${CMAKE_CURRENT_BINARY_DIR}/included_client_files.cc
   DEPS ordeal::common ordeal::env_pipes ordeal::http_system ordeal::run
   PRIVATE_DEPS ordeal::checker_driver ordeal::clients ordeal::consistency ordeal::duties ordeal::formats ordeal::os_ed25519 ordeal::os_sha256
                ordeal::os_json ordeal::workloads ordeal::yaml Boost::json)

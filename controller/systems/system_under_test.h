@@ -73,6 +73,7 @@ struct SearchScope {
   std::vector<std::string> known;
   /// Its own faults that stop a node. Their steps expect a healthy cluster, which a search does not leave it.
   std::vector<std::string> stopping_faults = {};
+  bool has_members = true;  ///< false: an external system lacks the commands that change them
 };
 
 /// Every `plan` is the one that the system was loaded for, or a copy with another seed.

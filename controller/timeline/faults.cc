@@ -5,6 +5,7 @@
 #include "common/ring_words.h"
 #include "controller/timeline/events.h"
 #include "controller/timeline/wording.h"
+#include "nemesis/faults/targets.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,6 +19,12 @@ namespace {
 
 NodeId node_of(const Value& value) {
   return value.as_string() == nullptr ? kNoNode : parse_node_name(*value.as_string());
+}
+
+std::vector<NodeId> nodes_in(const Value& owner, std::string_view name) {
+  std::vector<NodeId> nodes;
+  std::ranges::transform(detail_list(owner, name), std::back_inserter(nodes), node_of);
+  return nodes;
 }
 
 TimeBounds bounds_of(const Op& op) {
@@ -46,6 +53,10 @@ void read_targets(const Value& value, FaultRecord& fault) {
   }
   if (auto links = pairs_in(value, "links")) fault.links = *std::move(links);
   for (const Value& node : detail_list(value, "nodes")) struck.insert(node_of(node));
+  if (value.find("added") != nullptr) {
+    fault.added = nodes_in(value, "added");
+    fault.members = nodes_in(value, "voters");
+  }
   if (const std::string* shape = value.member("shape").as_string()) fault.shape = *shape;
   if (const std::string* to = value.member("to").as_string()) fault.remote = printable(*to);
   if (const Value* reject = value.find("reject")) fault.reject = *reject == Value(true);
@@ -79,6 +90,8 @@ void follow_start(const Op& op, FaultRecord& fault) {
   }
   if (op.f == "start" && fault.kind == "fault") fault.kind = kind_in_answer(op.value);
   fault.measured = op.value.member("measured");
+  fault.has_upgraded = op.value.find("upgrade") != nullptr &&
+                       (op.type == OpType::kOk || fault.measured.find("restarted") != nullptr);
   fault.probed = op.time;
   fault.came_back = op.value.find("came_back") != nullptr;
   if (op.type == OpType::kOk) {
@@ -275,6 +288,9 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   }
   if (fault.traits().kind == FaultKind::kUpgrade && fault.change)
     return "of " + printable(fault.change->workloads);
+  if (fault.is(FaultShape::kMembersReplace))
+    return fmt::format("replace {} by {}", node_list_words(without(fault.nodes, fault.added)),
+                       node_list_words(fault.added));
   if (fault.cuts.empty()) {
     std::string text = fault.traits().cuts_links ? "" : fault.shape;
     if (!fault.links.empty()) text += (text.empty() ? "" : " ") + list_links(fault.links);

@@ -55,7 +55,11 @@ struct FaultRecord {
   std::string place = {};                   ///< the machine or the zone whose nodes it chose; printable
   bool is_restart = false;                  ///< the examiner's, which the plan did not ask for
   std::optional<ChangeRecord> change = {};  ///< `measured_after` of a planned change
-  bool is_possible = false;  ///< no probe saw it, but it may have been injected, as all of Jepsen's faults
+  /// Of a lasting change of members: all members after it, and the new ones. The rest of `nodes` leaves.
+  std::vector<NodeId> members = {};
+  std::vector<NodeId> added = {};
+  bool has_upgraded = false;  ///< a system's own fault has started its nodes anew for good, verified or not
+  bool is_possible = false;   ///< no probe saw it, but it may have been injected, as all of Jepsen's faults
   std::optional<Duration> stop_answered =
       {};  ///< of such a fault: without an error, but also without a probe
 

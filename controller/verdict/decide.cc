@@ -56,6 +56,7 @@ void judge_history(const Plan& plan, const HistoryTable& history, const Evidence
   for (const auto& checker : checkers) decision.findings.push_back(checker->check(history, Budget()));
   if (evidence.real) append_all(decision.findings, evidence.real->own_findings);
   judge_health(plan, history, report::faults_of(history), decision);
+  judge_member_views(plan, history, decision);
 }
 
 /// Whether a real run tested what its plan asks for.

@@ -61,7 +61,7 @@ void judge_counts(const Plan& plan, const LoadCounts& counts, bool healed,
     return count -
            std::min<std::uint64_t>(count, plan.standing_faults.size() + faults.came_back + faults.restarts);
   };
-  if (asked && without_standing(faults.verified) < plan.expect_faults) {
+  if (asked && without_standing(faults.verified) + faults.unknown < plan.expect_faults) {
     reasons.emplace_back(
         "too-few-faults",
         fmt::format("only {} of {} faults took effect, but the plan expects at least {}",

@@ -47,7 +47,8 @@ std::map<std::string, std::string> errors_of_never_begun(
 }
 
 std::vector<std::string> always_declined(const std::vector<FaultRecord>& faults) {
-  const auto last_error = errors_of_never_begun(faults, &FaultRecord::declined);
+  const auto last_error = errors_of_never_begun(
+      faults, [](const FaultRecord& fault) { return fault.declined && fault.members.empty(); });
   std::vector<std::string> texts;
   texts.reserve(last_error.size());
   for (const auto& [kind, error] : last_error)
@@ -177,7 +178,10 @@ void count_effects(const Plan& plan, bool needs_peer_traffic, const std::vector<
 /// A system's own fault may be declined each time, for example because its verify command always succeeds.
 void require_own_faults(const Plan& plan, const std::vector<FaultRecord>& faults,
                         std::vector<VacuousReason>& vacuous) {
-  const auto is_own = [&](const FaultRecord& fault) { return is_own_fault(plan, fault.kind); };
+  const auto is_own = [&](const FaultRecord& fault) {
+    return is_own_fault(plan, fault.kind) ||
+           (plan.system.members && fault.traits().kind == FaultKind::kMembers);
+  };
   for (const auto& [kind, error] : errors_of_never_begun(faults, is_own))
     vacuous.emplace_back("fault-unverified", fmt::format("the fault {} was never verified: {}", kind, error));
 }

@@ -13,6 +13,7 @@
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>
+#include <set>
 
 namespace ordeal::verdict {
 
@@ -41,6 +42,26 @@ bool round_has_line(const HistoryTable& history, std::string_view f, Duration ti
   });
 }
 
+/// No restart cures an upgrade, so time has to show that the machine is not to blame: an upgraded node has
+/// served nothing since, for three times as long as the limit and the cluster's first start together.
+bool never_served_after_upgrade(const RoundFacts& facts, Duration from) {
+  const HistoryTable& history = facts.history;
+  const report::PhaseSpan* load = load_phase(facts.info);
+  return load != nullptr && std::ranges::any_of(facts.faults, [&](const FaultRecord& fault) {
+           if (!fault.has_upgraded || fault.asked > from ||
+               report::last_time(history) - fault.asked < (facts.plan.expect_recovery + load->from) * 3)
+             return false;
+           std::set<NodeId> silent(fault.nodes.begin(), fault.nodes.end());
+           std::set<NodeId> served_before;
+           for (std::size_t i = 0; i < history.size(); ++i) {
+             if (history.process(i) == kNemesisProcess || history.type(i) != OpType::kOk) continue;
+             if (history.time(i) < fault.asked) served_before.insert(history.op(i).node);
+             if (history.time(i) > fault.probed) silent.erase(history.op(i).node);
+           }
+           return std::ranges::any_of(silent, [&](NodeId node) { return served_before.contains(node); });
+         });
+}
+
 OutageExcuse excuse_of_outage(const RoundFacts& facts, Duration from, std::size_t line) {
   const HistoryTable& history = facts.history;
   if (history.find_name(kNoBaseline)) return OutageExcuse::kNoBaseline;
@@ -50,8 +71,8 @@ OutageExcuse excuse_of_outage(const RoundFacts& facts, Duration from, std::size_
     return OutageExcuse::kLoginLimit;
   if (round_has_line(history, kCuredByRestart, from)) return OutageExcuse::kNone;
   if (round_has_line(history, kRoundRepeated, from)) return OutageExcuse::kRepeated;
-  return StallTimes(history).disturb(from, from + facts.plan.expect_recovery) ? OutageExcuse::kStall
-                                                                              : OutageExcuse::kNone;
+  const bool was_busy = StallTimes(history).disturb(from, from + facts.plan.expect_recovery);
+  return was_busy && !never_served_after_upgrade(facts, from) ? OutageExcuse::kStall : OutageExcuse::kNone;
 }
 
 /// The headline tells the first outage of the finding's details.

@@ -26,6 +26,11 @@
 namespace ordeal::verdict {
 namespace {
 
+const char* unverified_words(const FaultRecord& fault) {
+  if (fault.has_upgraded) return "restarted its nodes, but was not verified: ";
+  return fault.members.empty() ? "did not take effect: " : "has an unknown outcome: ";
+}
+
 using report::RoundOutcome;
 using report::RoundResult;
 
@@ -161,7 +166,7 @@ class RoundTable {
     const report::PhaseSpan* load = load_phase(facts_.info);
     const std::optional<std::string> idle = fault.began
                                                 ? why_without_effect(fault, load != nullptr ? load->to : end_)
-                                                : "did not take effect: " + printable(fault.apply_error);
+                                                : unverified_words(fault) + printable(fault.apply_error);
     if (idle && is_first) lower(round, RoundOutcome::kInconclusive, "the fault " + *idle);
     if (idle) return;
     round.outcome = RoundOutcome::kPassed;

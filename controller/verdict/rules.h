@@ -31,6 +31,8 @@ void judge_maelstrom_load(const Plan& plan, const MaelstromEvidence& evidence,
 void judge_health(const Plan& plan, const HistoryTable& history, const std::vector<FaultRecord>& faults,
                   Decision& decision);
 
+void judge_member_views(const Plan& plan, const HistoryTable& history, Decision& decision);
+
 // Rule 3: lost_writes.cc and replicas.cc
 inline constexpr std::string_view kLostWritesChecker = "lost-writes";
 /// It judges the examiner's last read of each key at each node, if the nodes agree and

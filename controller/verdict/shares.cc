@@ -8,6 +8,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/run/examiner/served_share.h"
 #include "controller/timeline/events.h"
+#include "controller/timeline/members.h"
 #include "controller/verdict/rounds.h"
 
 #include <fmt/format.h>
@@ -45,6 +46,16 @@ void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder
             builder);
 }
 
+std::vector<std::vector<NodeId>> members_during(const RoundFacts& facts, const FaultRecord& fault) {
+  return report::possible_members(facts.faults, facts.plan.nodes, fault.from(),
+                                  fault.to(report::last_time(facts.history)));
+}
+
+bool has_half(const std::set<NodeId>& nodes, const std::vector<NodeId>& members) {
+  return std::ranges::count_if(members, [&](NodeId node) { return nodes.contains(node); }) * 2 >=
+         std::ssize(members);
+}
+
 /// The nodes that need not serve while this fault, or one that overlaps it, is active.
 std::set<NodeId> nodes_hit(const RoundFacts& facts, const FaultRecord& fault) {
   const Duration end = report::last_time(facts.history);
@@ -59,14 +70,18 @@ std::set<NodeId> nodes_hit(const RoundFacts& facts, const FaultRecord& fault) {
       lost_peers[link.to].insert(link.from);
     }
   }
-  for (const auto& [node, lost] : lost_peers) {
-    if (lost.size() * 2 >= facts.plan.nodes) hit.insert(node);
+  for (const std::vector<NodeId>& members : members_during(facts, fault)) {
+    for (const auto& [node, lost] : lost_peers) {
+      if (has_half(lost, members)) hit.insert(node);
+    }
   }
   return hit;
 }
 
-bool is_tolerable(const RoundFacts& facts, const std::set<NodeId>& hit) {
-  if (facts.info.components.empty()) return hit.size() * 2 < facts.plan.nodes;
+bool is_tolerable(const RoundFacts& facts, const FaultRecord& fault, const std::set<NodeId>& hit) {
+  if (facts.info.components.empty())
+    return std::ranges::none_of(members_during(facts, fault),
+                                [&](const auto& members) { return has_half(hit, members); });
   return std::ranges::none_of(facts.info.components, [&](const report::ComponentInfo& component) {
     return std::ranges::all_of(component.nodes, [&](NodeId node) { return hit.contains(node); });
   });
@@ -92,7 +107,7 @@ bool judge_served(const RoundFacts& facts, const FaultRecord& fault, FindingBuil
   std::set<NodeId> ignored = cold_standbys(facts);
   ignored.insert(hit.begin(), hit.end());
   const auto [requests, served] = served_during(facts, fault, ignored);
-  if (requests == 0 || !fault.clients.empty() || !is_tolerable(facts, hit)) return false;
+  if (requests == 0 || !fault.clients.empty() || !is_tolerable(facts, fault, hit)) return false;
   if (served * 1000 >= requests * facts.plan.expect_served) return true;
   accuse_at(report::first_event_from(facts.history, fault.probed), "too-few-served",
             fmt::format("during the fault {} {}, the other nodes served {} of {} requests. The plan expects "
@@ -116,11 +131,17 @@ std::pair<std::uint64_t, std::uint64_t> served_during(const RoundFacts& facts, c
   std::uint64_t requests = 0;
   std::uint64_t served = 0;
   std::uint64_t redirected = 0;
+  std::set<NodeId> spared = ignored;
+  for (const std::vector<NodeId>& members : members_during(facts, fault)) {
+    for (NodeId node(1); node.value() <= facts.plan.nodes; ++node) {
+      if (std::ranges::count(members, node) == 0) spared.insert(node);
+    }
+  }
   // Clients that hang from the first moment send nothing later.
   auto row = std::ranges::lower_bound(facts.operations, report::first_event_from(history, fault.from()), {},
                                       &OperationRow::invoke);
   for (; row != facts.operations.end() && history.time(row->invoke) <= to; ++row) {
-    if (is_marked_examiner(history, row->invoke) || ignored.contains(history.node(row->invoke))) continue;
+    if (is_marked_examiner(history, row->invoke) || spared.contains(history.node(row->invoke))) continue;
     const bool has_ended = row->completed() && history.time(row->complete) <= to;
     if (has_ended ? history.time(row->complete) < from : history.time(row->invoke) > had_time) continue;
     const bool is_answered = has_ended && is_served(history, row->complete);

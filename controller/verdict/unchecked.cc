@@ -122,7 +122,7 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
     add_spared_parts(info, faults, unchecked);
   }
   add_dropped_checkers(plan, unchecked);
-  std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began; });
+  std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began && !fault.has_upgraded; });
   if (faults.empty()) {
     unchecked.push_back({"no-faults", "behaviour under faults, because no fault took effect"});
     return unchecked;

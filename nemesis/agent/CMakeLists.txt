@@ -12,7 +12,7 @@ ordeal_library(agent
           calls/unsynced_changes.h calls/unsynced_file.h calls/unsynced_names.h calls/sends.h
           messages/conversations.h messages/message_engine.h messages/message_faults.h
           messages/message_rule.h messages/protocols.h messages/segment.h messages/statements.h
-          damage.h data_files.h memory_limit.h nft_filter.h power_loss.h request_resets.h silence.h sockets.h ssh_rules.h traffic_watch.h write_watch.h
+          damage.h data_files.h memory_limit.h nft_filter.h power_loss.h request_resets.h restart.h silence.h sockets.h ssh_rules.h traffic_watch.h write_watch.h
   SOURCES agent.cc api.cc capabilities.cc chain.cc command.cc confinement.cc cpu_limiter.cc family.cc guardian.cc http_server.cc iptables.cc json.cc
           mechanisms.cc metrics.cc options.cc packet_filter.cc partitions.cc peers.cc probe_port.cc probe_table.cc probe_timing.cc proc.cc program_faults.cc
           reconciler.cc replica.cc replica_faults.cc routes.cc service.cc shim_record.cc undo_file.cc unsynced_writes.cc wait.cc
@@ -25,7 +25,7 @@ ordeal_library(agent
           calls/unsynced_changes.cc calls/unsynced_file.cc calls/unsynced_names.cc calls/sends.cc
           messages/conversations.cc messages/message_engine.cc messages/message_faults.cc
           messages/message_rule.cc messages/protocols.cc messages/segment.cc messages/statements.cc
-          damage.cc data_files.cc memory_limit.cc nft_filter.cc power_loss.cc request_resets.cc silence.cc sockets.cc ssh_rules.cc traffic_watch.cc write_watch.cc
+          damage.cc data_files.cc memory_limit.cc nft_filter.cc power_loss.cc request_resets.cc restart.cc silence.cc sockets.cc ssh_rules.cc traffic_watch.cc write_watch.cc
   DEPS ordeal::common ordeal::faults ordeal::os ordeal::os_file_calls ordeal::shim Boost::json
   PRIVATE_DEPS ordeal::os_json ordeal::os_sha256 ordeal::os_version fmt::fmt spdlog::spdlog prometheus-cpp::core CLI11::CLI11 Threads::Threads)
 

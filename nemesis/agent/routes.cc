@@ -6,6 +6,7 @@
 #include "nemesis/agent/json.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/remotes/look_up.h"
+#include "nemesis/agent/restart.h"
 #include "nemesis/agent/sockets.h"
 #include "os/clocks.h"
 
@@ -68,6 +69,7 @@ std::string methods_of(const std::string& target) {
                                                               {"/copy", "PUT"},
                                                               {"/ready", "POST"},
                                                               {"/sync", "POST"},
+                                                              {"/restart", "POST"},
                                                               {"/file-calls", "GET, PUT"},
                                                               {"/file-calls/held", "POST"},
                                                               {"/file-calls/started", "POST"},
@@ -147,6 +149,7 @@ void Routes::dispatch(const HttpRequest& request, const HttpServer::Reply& reply
   if (target == "/copy") return copy(request, reply);
   if (target == "/ready") return answer(reply, [this] { return ready(); });
   if (target == "/sync") return answer(reply, [this] { return sync(); });
+  if (target == "/restart") return restart(request, reply);
   if (target == "/file-calls") return file_calls(request, reply);
   if (target == "/file-calls/held")
     return calls_.await_held([reply](const boost::json::object& held) { reply(ok(serialize(held))); });
@@ -274,6 +277,17 @@ HttpResponse Routes::sync() const {
     if (Status done = mechanism->make_durable(); !done) return failure(done.error());
   }
   return ok("{}");
+}
+
+void Routes::restart(const HttpRequest& request, const HttpServer::Reply& reply) {
+  JsonObject body = JsonObject::parse(request.body);
+  const std::string task = body.text("task");
+  const bool wipes = body.flag("wipe");
+  if (Status known = body.finish(); !known) return reply(failure(known.error()));
+  answer(reply, [this, task, wipes] {
+    const Status done = restart_with_task(options_, calls_, task, wipes);
+    return done ? ok("{}") : failure(done.error());
+  });
 }
 
 /// Not on the worker thread: a held call must not wait for a fault that takes seconds.

@@ -41,6 +41,7 @@ class Routes {
   void probe(const HttpRequest& request, const HttpServer::Reply& reply);
   void peers(const HttpRequest& request, const HttpServer::Reply& reply);
   void copy(const HttpRequest& request, const HttpServer::Reply& reply);
+  void restart(const HttpRequest& request, const HttpServer::Reply& reply);
   void file_calls(const HttpRequest& request, const HttpServer::Reply& reply);
   void connections(const HttpServer::Reply& reply);
   void resolve(const HttpRequest& request, const HttpServer::Reply& reply);

@@ -138,6 +138,9 @@ struct Describe {
     return "transfer to " + node_name(fault.target);
   }
   std::string operator()(const MembersFault& fault) const {
+    if (!fault.added.empty() && fault.removed.empty()) return "add " + names(fault.added);
+    if (!fault.added.empty())
+      return fmt::format("replace {} by {}", names(fault.removed), names(fault.added));
     return fault.learners.empty() ? "remove " + names(fault.removed) : "demote " + names(fault.learners);
   }
 };

@@ -18,10 +18,13 @@ namespace ordeal {
 
 /// What is known of the cluster when a fault is chosen.
 struct ClusterView {
-  std::vector<NodeId> nodes;  ///< all members, in order
+  std::vector<NodeId> nodes;  ///< all, in order
   NodeId leader;              ///< by the highest term seen among reachable nodes; kNoNode when unknown
   std::vector<NodeId> down;   ///< killed or paused just now by faults in force
   std::vector<NodeId> together = {};  ///< what the target `machine` or `zone` means for this choice
+  /// The members before and after an open change. A target counts in each, and other nodes do not count.
+  /// Empty: all nodes are members.
+  std::vector<std::vector<NodeId>> member_sets = {};
 };
 
 /// A fault as a plan asks for it.

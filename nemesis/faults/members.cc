@@ -9,6 +9,9 @@ namespace ordeal {
 
 Status Members::check(const FaultRequest& request, std::uint32_t nodes) const {
   if (Status status = check_node_fault(request, nodes, shapes()); !status.ok()) return status;
+  if (request.is(FaultShape::kMembersAdd) && !request.target.empty() && !names_nodes(request.target))
+    return invalid_argument(
+        "the shape add takes spare nodes as its target, such as n4. Without one, it takes any");
   const auto size = target_size(request.target.empty() ? "one" : request.target, nodes);
   if (*size < nodes) return {};
   return invalid_argument("a members fault must leave at least one voter. Remove a node from the target");

@@ -1,8 +1,13 @@
 #pragma once
-// Members: the leader is asked to change who is a member.
+// Members: the cluster is asked to change who is a member.
 //
-//   remove   the target leaves
-//   demote   the target stays as learners, who do not vote
+//   remove    the target leaves
+//   demote    the target stays as learners, who do not vote
+//   add       a spare joins
+//   replace   a spare joins, and then the target leaves
+//
+// The built-in store has the first two, which this policy chooses. An external system has all but `demote`,
+// and member_choice.h chooses them.
 
 #include "nemesis/faults/fault.h"
 

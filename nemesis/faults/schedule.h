@@ -95,6 +95,9 @@ struct DueFault {
   Value call = {};
   std::size_t event = 0;  ///< of a round: its number among the plan's events, from 1
   std::string when = {};  ///< the name of `trigger`
+  /// A random change of members follows this long after the fault has taken effect.
+  std::optional<Duration> change_after = {};
+  bool is_companion = false;  ///< it is such a change, and the schedule knows nothing of it
 
   friend bool operator==(const DueFault&, const DueFault&) = default;
 };

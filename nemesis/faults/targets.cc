@@ -48,6 +48,24 @@ Result<std::vector<NodeId>> candidates(std::string_view target, const ClusterVie
   return without(up, {cluster.leader});
 }
 
+/// The first of `nodes`, up to the target's size in each set of members.
+std::vector<NodeId> take_within_sets(std::string_view target, const std::vector<NodeId>& nodes,
+                                     const std::vector<std::vector<NodeId>>& sets) {
+  std::vector<NodeId> taken;
+  const auto is_full = [&](const std::vector<NodeId>& members) {
+    const Result<std::uint32_t> size = target_size(target, static_cast<std::uint32_t>(members.size()));
+    return members.size() - without(members, taken).size() >= (size.ok() ? *size : 0);
+  };
+  for (const NodeId node : nodes) {
+    if (target != "all" && std::ranges::all_of(sets, is_full)) break;
+    const auto has_no_room = [&](const auto& members) {
+      return std::ranges::count(members, node) > 0 && is_full(members);
+    };
+    if (std::ranges::none_of(sets, has_no_room)) taken.push_back(node);
+  }
+  return taken;
+}
+
 }  // namespace
 
 std::vector<NodeId> without(const std::vector<NodeId>& nodes, const std::vector<NodeId>& taken) {
@@ -97,7 +115,14 @@ Result<std::vector<NodeId>> choose_targets(std::string_view target, const Cluste
   ORDEAL_CHECK(size.ok());
   std::vector<NodeId> chosen = std::move(from).value();
   rng.shuffle(chosen);
-  chosen.resize(std::min<std::size_t>(chosen.size(), *size));
+  const bool is_share = target == "minority" || target == "majority" || target == "all";
+  if (is_share && !cluster.member_sets.empty()) {
+    chosen = take_within_sets(target, chosen, cluster.member_sets);
+    if (chosen.empty())
+      return invalid_argument(fmt::format("the members are too few for the target {}", target));
+  } else {
+    chosen.resize(std::min<std::size_t>(chosen.size(), *size));
+  }
   std::sort(chosen.begin(), chosen.end());
   return chosen;
 }

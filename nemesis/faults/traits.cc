@@ -84,6 +84,8 @@ constexpr std::array kTransferShapes{
 constexpr std::array kMembersShapes{
     ShapeTraits{kMembersRemove, "remove", kEverywhere, kRandom, kKeepsRunning, "removed from the cluster"},
     ShapeTraits{kMembersDemote, "demote", kEverywhere, kRandom, kKeepsRunning, "non-voting"},
+    ShapeTraits{kMembersAdd, "add", kOnRealNodes, kRandom, kKeepsRunning, ""},
+    ShapeTraits{kMembersReplace, "replace", kOnRealNodes, kRandom, kKeepsRunning, ""},
 };
 constexpr std::array kShutdownShapes{
     ShapeTraits{kNone, "", kEverywhere, kRandom, kStops, "down"},

@@ -85,6 +85,8 @@ enum class FaultShape : std::uint8_t {
   kGrayFlakyRequests,
   kMembersRemove,
   kMembersDemote,
+  kMembersAdd,
+  kMembersReplace,
   kRequestLoseReply,
   kRequestStatus,
   kRequestDelay,

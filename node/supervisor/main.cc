@@ -9,6 +9,7 @@
 #include "node/supervisor/snapshot.h"
 #include "node/supervisor/supervise.h"
 #include "os/file_call_filter.h"
+#include "os/node_data.h"
 #include "os/version.h"
 
 #include <unistd.h>
@@ -39,14 +40,20 @@ int refuse(const std::string& why, const char* usage = "") {
   return kBadArguments;
 }
 
-void run(const std::string& file, const std::string& pid_file) {
+ordeal::supervisor::Task task_in(const std::string& file) {
   std::ifstream stream(file);
   std::ostringstream text;
   text << stream.rdbuf();
   if (!stream) _exit(refuse("cannot read " + file));
   const ordeal::supervisor::ReadTask read = ordeal::supervisor::read_task(text.str());
   if (!read.problem.empty()) _exit(refuse(file + ": " + read.problem));
-  _exit(ordeal::supervisor::run_task(read.task, pid_file));
+  return read.task;
+}
+
+void run(const std::string& file, const std::string& pid_file) {
+  const ordeal::supervisor::Task first = task_in(file);
+  const std::string later = first.folder + ordeal::os::kLaterTaskSuffix;
+  _exit(ordeal::supervisor::run_task(access(later.c_str(), F_OK) == 0 ? task_in(later) : first, pid_file));
 }
 
 int supervise_program(ordeal::supervisor::Supervision supervision, const std::string& assertions) {

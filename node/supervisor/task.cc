@@ -56,6 +56,7 @@ Task task_of(const json::object& object) {
        [&](const json::value& item) { task.before_first_start.push_back({texts_of(item)}); });
   each(object, "after_first_start",
        [&](const json::value& item) { task.after_first_start.push_back({texts_of(item)}); });
+  task.is_spare = object.contains("spare");
   each(object, "processes", [&](const json::value& item) {
     const json::object& process = item.as_object();
     task.processes.push_back(
@@ -72,7 +73,7 @@ Task task_of(const json::object& object) {
 ReadTask read_task(const std::string& text) {
   try {
     ReadTask read{task_of(json::parse(text).as_object()), {}};
-    if (read.task.processes.empty()) read.problem = "the task lists no process";
+    if (read.task.processes.empty() && !read.task.is_spare) read.problem = "the task lists no process";
     if (signal_number(read.task.stop) == 0) read.problem = "unknown signal " + read.task.stop;
     return read;
   } catch (const std::exception& error) {

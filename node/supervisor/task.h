@@ -44,6 +44,7 @@ struct Task {
   /// started ends with it.
   bool is_container = false;
   std::string file_calls = {};       ///< of a container: os::kFileCallsVariable for its supervisor
+  bool is_spare = false;             ///< it has no processes, and only waits
   std::vector<std::string> emptied;  ///< file systems in memory, which a container loses at each start
 };
 

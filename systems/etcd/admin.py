@@ -1,14 +1,15 @@
-"""The commands of etcd's own faults: remove, add or is-out HOST HOSTS, and runs HOST PROGRAM."""
+"""Administers etcd: list HOST, remove, add or is-out HOST HOSTS [once], and runs HOST PROGRAM."""
 import itertools
 import json
 import subprocess
 import sys
 import time
+import urllib.error
 import urllib.request
 
 OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 PATIENCE_SECONDS = 20
-action, host, argument = sys.argv[1:4]
+action, host, *arguments = sys.argv[1:]
 peer_url = f"http://{host}:2380"
 
 
@@ -30,13 +31,23 @@ def act(other: str) -> bool:
     return True
 
 
+if action == "list":
+    print(*(member["peerURLs"][0] for member in ask(host, "cluster/member/list")["members"]))
+    sys.exit()
+
+if arguments[1:] == ["once"]:
+    try:
+        sys.exit(not act(arguments[0]))
+    except urllib.error.HTTPError as refusal:
+        sys.exit(refusal.read().decode())
+
 if action == "runs":
-    wanted = subprocess.run([argument, "--version"], capture_output=True, text=True).stdout.split()[2]
+    wanted = subprocess.run([*arguments, "--version"], capture_output=True, text=True).stdout.split()[2]
     sys.exit(ask(host, "maintenance/status")["version"] != wanted)
 
 deadline = time.monotonic() + PATIENCE_SECONDS
 # etcd refuses a change until all members have been connected for five seconds.
-for other in itertools.cycle(each for each in argument.split(",") if each != host):
+for other in itertools.cycle(each for each in arguments[0].split(",") if each != host):
     try:
         sys.exit(not act(other))
     except OSError as problem:

@@ -9,7 +9,7 @@ options:
   install: apt-get install etcd-server  # shown if `server` is missing
   new_server: etcd                      # after the fault `upgrade`
   snapshot_count: 0                     # entries between two snapshots; 0 is etcd's default
-  state: [new, existing]                # set by the fault `replace`
+  state: [new, existing]                # of a node that joins
 lists:
   members: {each: "{{name}}=http://{{host}}:2380", between: ","}
   hosts: {each: "{{host}}", between: ","}
@@ -25,6 +25,11 @@ client: {like: etcd, settings: {reads: "{{reads}}", compaction: "{{compaction}}"
 ready_check: true
 workloads: {register: linearizable, list-append: strict-serializable, revisions: revisions, leases: leases}
 search: {options: {snapshot_count: [300]}}
+members:
+  list: [python3, admin.py, list, "{{host}}"]
+  add: [python3, admin.py, add, "{{member_host}}", "{{host}}", once]
+  remove: [python3, admin.py, remove, "{{member_host}}", "{{host}}", once]
+  join_options: {state: existing}
 faults:
   # A member that is removed while it runs exits, so it is stopped first. etcd refuses a second new member
   # until the first has started.

@@ -1,5 +1,6 @@
 """Administers one member of the replica set: admin.py COMMAND HOST [ARGUMENTS]."""
 import sys
+from typing import Any
 
 import pymongo
 
@@ -8,8 +9,31 @@ ALREADY_INITIALIZED = 23
 STEP_DOWN_REFUSED = (10107, 262, 117)
 DECLINED = 75  # Tells Ordeal that the system refused the fault.
 
+
+def connect(address: str) -> Any:
+    return pymongo.MongoClient(address, directConnection=True, serverSelectionTimeoutMS=2000).admin
+
+
+def reconfigure(member: str) -> None:
+    """Goes to the node that `host` takes for the primary, which may be a deposed one."""
+    address = admin.command("hello").get("primary") or sys.exit("no primary")
+    primary = connect(address)
+    if command == "remove" and member == address:
+        primary.command("replSetStepDown", 5, secondaryCatchUpPeriodSecs=3)
+        sys.exit("a primary cannot remove itself, so it has stepped down")
+    config = primary.command("replSetGetConfig")["config"]
+    known = [each for each in config["members"] if each["host"] == member]
+    if command == "remove":
+        config["members"] = [each for each in config["members"] if each not in known]
+    elif not known:
+        highest = max(each["_id"] for each in config["members"])
+        config["members"].append({"_id": highest + 1, "host": member})
+    config["version"] += 1
+    primary.command("replSetReconfig", config, maxTimeMS=3000)
+
+
 command, host = sys.argv[1:3]
-admin = pymongo.MongoClient(host, directConnection=True, serverSelectionTimeoutMS=2000).admin
+admin = connect(host)
 try:
     if command == "initiate":
         election_ms = int(sys.argv[4])
@@ -20,6 +44,10 @@ try:
                         for i, member in enumerate(sys.argv[3].split(","))],
             "settings": {"electionTimeoutMillis": election_ms, "heartbeatIntervalMillis": election_ms // 4,
                          "catchUpTimeoutMillis": 500}})
+    elif command == "list":
+        print(*(member["host"] for member in admin.command("replSetGetConfig")["config"]["members"]))
+    elif command in ("add", "remove"):
+        reconfigure(sys.argv[3])
     elif command == "step-down":
         admin.command("replSetStepDown", 5, secondaryCatchUpPeriodSecs=3)
     else:

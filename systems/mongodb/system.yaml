@@ -21,6 +21,11 @@ node:
 client: {like: mongodb, settings: {w: "{{w}}", reads: "{{reads}}", journal: "{{journal}}"}}
 ready_check: true
 workloads: {register: linearizable, set: linearizable, list-append: snapshot-isolation}
+members:
+  list: [python3, admin.py, list, "{{host}}"]
+  add: [python3, admin.py, add, "{{host}}", "{{member_host}}:27017"]
+  remove: [python3, admin.py, remove, "{{host}}", "{{member_host}}:27017"]
+  start_before_add: true
 faults:
   step-down:
     target: leader

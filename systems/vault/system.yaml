@@ -6,6 +6,7 @@ options:
   snapshot_threshold: 8192
   trailing_logs: 10000
   unseal_pause: 4  # Seconds until a joining node that is still sealed gets the key again. See findings/vault-two-active-nodes.
+  reconcile: 10s   # How often autopilot promotes new nodes.
 lists:
   joins: {each: 'retry_join { leader_api_addr = "http://{{host}}:8200" }', between: "\n"}
 needs: {vault: micromamba install -c conda-forge vault, python3: apt-get install python3}
@@ -24,6 +25,7 @@ node:
         path = "{{data}}"
         node_id = "{{name}}"
         performance_multiplier = 1
+        autopilot_reconcile_interval = "{{reconcile}}"
         snapshot_threshold = {{snapshot_threshold}}
         snapshot_interval = "5s"
         trailing_logs = {{trailing_logs}}
@@ -42,3 +44,9 @@ ready_check: true
 # It has no deletes, because a delete keeps or resets a secret's version, so a cas would not notice it.
 workloads: {register: linearizable}
 search: {options: {snapshot_threshold: [50], trailing_logs: [20]}}
+members:
+  list: [python3, admin.py, list, "{{shared}}/keys.json", "{{host}}"]
+  add: [python3, admin.py, promote, "{{shared}}/keys.json", "{{host}}"]
+  remove: [python3, admin.py, remove, "{{shared}}/keys.json", "{{host}}", "{{member_name}}"]
+  options: {reconcile: 3s}
+  start_before_add: true

@@ -7,7 +7,9 @@ options:
   force_sync: ["yes", "no"]
   setup: ["yes", "no"]  # whether the client writes once before the load
   snap_count: 100000    # transactions between two snapshots, each with a new log
-lists: {servers: {each: "server.{{id}}={{host}}:2888:3888", between: "\n"}}
+  reconfig: ["false", "true"]
+  skip_acl: ["no", "yes"]  # Otherwise only a superuser may change the members.
+lists: {servers: {each: "server.{{id}}={{host}}:2888:3888;2181", between: "\n"}}
 needs:
   /usr/share/java/zookeeper.jar: apt-get install zookeeper
   /usr/bin/python3 -c "import kazoo": apt-get install python3-kazoo
@@ -20,12 +22,13 @@ node:
       syncLimit=4
       maxSessionTimeout=60000
       dataDir={{data}}
-      clientPort=2181
+      reconfigEnabled={{reconfig}}
+      skipACL={{skip_acl}}
       maxClientCnxns=0
       forceSync={{force_sync}}
       snapCount={{snap_count}}
       admin.enableServer=false
-      4lw.commands.whitelist=srvr
+      4lw.commands.whitelist=srvr,conf
       {{servers}}
   processes:
     zookeeper: [java, -Xmx128m, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", -Dorg.slf4j.simpleLogger.showDateTime=true,
@@ -37,3 +40,9 @@ ready_check: true
 # It has no deletes, because a new znode starts at version 0 again, which a cas could take for the version that it read.
 workloads: {register: linearizable, set: linearizable}
 search: {options: {snap_count: [600]}}
+members:
+  list: [/usr/bin/python3, admin.py, list, "{{host}}"]
+  add: [/usr/bin/python3, admin.py, add, "{{host}}", "server.{{member_id}}={{member_host}}:2888:3888;2181"]
+  remove: [/usr/bin/python3, admin.py, remove, "{{host}}", "{{member_id}}"]
+  options: {reconfig: "true", skip_acl: "yes"}
+  start_before_add: true

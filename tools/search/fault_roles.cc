@@ -40,12 +40,13 @@ Role role_of_kind(FaultKind kind) {
       return {0.5, kRestart, "shutting {} down"};
     case FaultKind::kClock:
       return {0.15, "", "skewing the clock of {}"};
+    case FaultKind::kMembers:
+      return {1.5, "change of members", ""};
     case FaultKind::kMemory:
     case FaultKind::kDns:
       return {0.1, "", ""};
     case FaultKind::kDisk:
     case FaultKind::kTransfer:
-    case FaultKind::kMembers:
     case FaultKind::kDeletePod:
     case FaultKind::kRequest:
     case FaultKind::kRollout:

@@ -53,6 +53,12 @@ Events fail_a_read_of_the_restart(Duration wait) {
   return {timed({}, kBrief, {"kill", "", "one"}), unreadable};
 }
 
+/// The cut-off leader is asked, and the change has to outlast its loss.
+Events change_during_isolation(Duration cut) {
+  return {timed({}, cut, {"partition", "isolate-one", "leader"}),
+          timed(milliseconds(300), kBrief, {"members", "remove", "follower"})};
+}
+
 /// `nodes`: how many get their turn at a failing call. Stored searches know the trials by their names.
 std::vector<OpeningTrial> expert_trials(const Timing& timing, std::uint32_t nodes) {
   const Duration absence = timing.pace * 3 / 2;
@@ -74,6 +80,8 @@ std::vector<OpeningTrial> expert_trials(const Timing& timing, std::uint32_t node
       {named("isolation of the leader", one_fault(cut, {"partition", "isolate-one", "leader"})), kForReads},
       {named("deaf leader", one_fault(cut, {"partition", "inbound", "leader"})), kForWrites, kPatient},
       {named("mute leader", one_fault(cut, {"partition", "outbound", "leader"})), kForWrites, kPatient},
+      {named("removal of the leader", one_fault(kBrief, {"members", "remove", "leader"})), kForReads},
+      {named("change of members in a partition", change_during_isolation(cut)), kForWrites},
       {named("one failed sync", fail_once_then_lose_power("sync-error", nodes)), kForWrites},
       {named("full disk", fail_for_seconds_then_restart("full", nodes)), kForWrites},
       {named("one failed call", fail_once_then_lose_power("error", nodes)), kForWrites},

@@ -129,6 +129,7 @@ void find_repertoire(const env::SearchScope& declared, Setting& setting) {
     // To replace a pod takes longer than a whole round of a search.
     if (!kind.is_only_for_pods()) kinds.emplace(kind.name);
   }
+  if (!declared.has_members || base.system.is_attached) kinds.erase("members");
   for (const auto& [name, target] : declared.own_faults) {
     kinds.insert(name);
     if (!target.empty() || fault_traits(name).shares_its_name()) random.own_targets[name] = target;

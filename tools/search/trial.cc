@@ -1,5 +1,6 @@
 #include "tools/search/trial.h"
 
+#include "controller/plan/member_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/remote_fault.h"
 
@@ -25,13 +26,17 @@ Plan Job::plan() const {
   plan.fault_events.clear();
   for (const Trial& trial : trials)
     plan.fault_events = followed_by(std::move(plan.fault_events), trial.events);
+  add_usual_spares(plan);
   plan.expect_faults = 0;
   plan.expect_operations = 10;
   plan.rounds_repeat = plan.fault_events.empty() ? 1 : times;
   if (plan.fault_events.empty()) return plan;
   // Only a bound, because the load ends with its last round.
   Duration longest = (seconds(10) + base.expect_recovery / 3) * rounds_of(plan.fault_events);
-  for (const FaultEvent& event : plan.fault_events) longest = longest + end_of(event);
+  for (const FaultEvent& event : plan.fault_events) {
+    const bool is_change = changes_members(plan) && event.request.is(FaultKind::kMembers);
+    longest = longest + end_of(event) + (is_change ? SystemPlan().start_timeout : Duration());
+  }
   plan.time_limit = seconds(std::min<std::int64_t>(longest.ms() * times / 1000 + 5, 7200));
   return plan;
 }

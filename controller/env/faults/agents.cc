@@ -113,6 +113,11 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
     }
   } else if (const auto* probe_verb = std::get_if<ProbeFault>(&request.verb)) {
     result = co_await probe(probe_verb->fault);
+  } else if (const auto* step = std::get_if<MemberStep>(&request.verb)) {
+    const MonotonicTime asked = os::monotonic_now();
+    Probed probed;
+    probed.add(co_await tell_agent(step->node, "POST", "/restart", restart_body(step->task, step->wipes)));
+    result = probed.to_result(asked);
   } else {
     result = co_await heal_all();
     add_returns(result.measured);

@@ -237,6 +237,10 @@ std::string lease_body(Duration lease) {
   return json::serialize(json::object{{"ttl_ms", lease.ms()}});
 }
 
+std::string restart_body(const std::string& task, bool wipes) {
+  return json::serialize(json::object{{"task", task}, {"wipe", wipes}});
+}
+
 std::string process_probe_body() {
   return R"({"kind":"process"})";
 }

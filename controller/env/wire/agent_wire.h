@@ -35,6 +35,7 @@ namespace ordeal::env {
                                                           const std::set<std::string>& addresses,
                                                           bool clients, Duration lease);
 [[nodiscard]] std::string lease_body(Duration lease);
+[[nodiscard]] std::string restart_body(const std::string& task, bool wipes);
 [[nodiscard]] std::string process_probe_body();
 /// `padding`: bytes that make each datagram longer.
 [[nodiscard]] std::string emit_body(std::uint64_t nonce, std::uint32_t count, std::uint32_t padding = 0);

@@ -48,6 +48,7 @@ const ready = (async () => {
       ...f, from: (f.proven_from_ns ?? f.from_ns) / 1e9, to: (f.proven_to_ns ?? f.to_ns) / 1e9,
       earliest: f.from_ns / 1e9, latest: f.to_ns / 1e9,
     })),
+    absences: raw.absences.map((a) => ({ ...a, from: a.from_ns / 1e9, to: a.to_ns / 1e9 })),
     leaders: raw.leaders.map((l) => ({ ...l, from: l.from_ns / 1e9, to: l.to_ns / 1e9 })),
     start: (i) => start[i] / second,
     end: (i) => (length[i] === none ? raw.end_ns / 1e9 : (start[i] + length[i]) / second),

@@ -70,6 +70,7 @@ ready.then(() => {
       context.strokeStyle = colours.line;
       strokeSegment(context, gutter, y + rowHeight / 2 + 0.5, right(), y + rowHeight / 2 + 0.5);
     }
+    for (const absence of data.absences) drawAbsence(context, colours, absence);
     for (const fault of data.faults) for (const n of fault.nodes) drawStruck(context, colours, fault, n);
     for (const leader of data.leaders) drawLeader(context, colours, leader);
   }
@@ -77,6 +78,18 @@ ready.then(() => {
   function span(from, to) {
     const x1 = Math.max(gutter, at(from)), x2 = Math.min(right(), at(to));
     return x2 < gutter || x1 > right() ? null : [x1, Math.max(x2, x1 + 1.5)];
+  }
+
+  function drawAbsence(context, colours, absence) {
+    const place = span(absence.from, absence.to);
+    if (!place) return;
+    const y = nodesTop + (absence.node - 1) * rowHeight;
+    const words = "not a member";
+    context.fillStyle = colours.line;
+    context.fillRect(place[0], y + 1, place[1] - place[0], rowHeight - 2);
+    context.fillStyle = colours.muted;
+    context.textAlign = "left";
+    if (context.measureText(words).width + 8 < place[1] - place[0]) context.fillText(words, place[0] + 4, y + rowHeight / 2);
   }
 
   function drawStruck(context, colours, fault, n) {

@@ -1,6 +1,7 @@
 #include "controller/report/headline/situation.h"
 
 #include "controller/report/encode.h"
+#include "controller/timeline/members.h"
 
 #include <fmt/format.h>
 
@@ -106,7 +107,14 @@ std::string Situation::of_node(const FaultRecord& fault, NodeId node) const {
   const std::size_t lost = unreachable.size();
   if (nodes_ < 2 || lost == 0) return "";
   if (lost + 1 == nodes_) return "cut off from all other nodes";
-  return (nodes_ - lost) * 2 <= nodes_ ? "cut off from the majority" : "";
+  const auto lacks_majority = [&](const std::vector<NodeId>& members) {
+    const auto is_reached = [&](NodeId member) { return !unreachable.contains(member); };
+    return std::ranges::count_if(members, is_reached) * 2 <= std::ssize(members);
+  };
+  // Of the members as the fault found them, because a change may be what went wrong.
+  return std::ranges::all_of(possible_members(faults_, nodes_, fault.asked, fault.asked), lacks_majority)
+             ? "cut off from the majority"
+             : "";
 }
 
 std::string Situation::condition(NodeId node, Duration at) const {
@@ -117,6 +125,10 @@ std::string Situation::condition(NodeId node, Duration at) const {
     if (state.empty()) continue;
     if (is_proven(fault, at)) return fmt::format("{} since {}", state, start_words(fault));
     return fmt::format("{} from {} to {}", state, start_words(fault), short_moment(fault.proven_to(end_)));
+  }
+  for (const Absence& absence : absences_of(faults_, nodes_, end_)) {
+    if (absence.node == node && absence.from > Duration() && absence.from <= at && at <= absence.to)
+      return "removed from the cluster since " + short_moment(absence.from);
   }
   return "";
 }

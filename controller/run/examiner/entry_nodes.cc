@@ -3,6 +3,7 @@
 #include "common/check.h"
 #include "common/op_errors.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/member_rules.h"
 #include "controller/plan/protocol_rules.h"
 
 #include <fmt/format.h>
@@ -33,7 +34,35 @@ EntryNodes::EntryNodes(const Plan& plan) : plan_(plan), can_ask_one_node_(!uses_
     nodes_.try_emplace(node);
     if (std::ranges::count(named, node) > 0) add_entry(node);
   }
+  if (plan.spares > 0) set_members(first_members(plan));
   ORDEAL_CHECK(!entries_.empty());
+}
+
+EntryNodes::Node* EntryNodes::find(NodeId node) {
+  std::map<NodeId, Node>& nodes = nodes_.contains(node) ? nodes_ : others_;
+  return nodes.contains(node) ? &nodes.at(node) : nullptr;
+}
+
+void EntryNodes::set_members(const std::vector<NodeId>& members) {
+  if (std::ranges::equal(members, nodes_, {}, {}, [](const auto& each) { return each.first; })) return;
+  const bool all_served = std::ranges::all_of(first_members(plan_),
+                                              [this](NodeId node) { return at(node).served_before_faults; });
+  for (const NodeId node : members) {
+    if (!others_.contains(node)) continue;
+    Node& joined = nodes_.insert(others_.extract(node)).position->second;
+    joined.absence = Absence::kNone;
+    joined.was_alive = true;
+    joined.served = joined.served || all_served;
+    joined.served_before_faults = joined.served_before_faults || all_served;
+  }
+  entries_.clear();
+  for (auto each = nodes_.begin(); each != nodes_.end();) {
+    const bool stays = std::ranges::binary_search(members, each->first);
+    if (stays && each->second.is_entry) entries_.push_back(each->first);
+    stays ? void(++each) : void(others_.insert(nodes_.extract(each++)));
+  }
+  // The nodes of client.nodes may all have left.
+  if (entries_.empty()) add_entry(nodes_.begin()->first);
 }
 
 void EntryNodes::add_entry(NodeId node) {
@@ -49,21 +78,21 @@ void EntryNodes::show_life(Node& node) {
 }
 
 void EntryNodes::observe(const NodeObservation& observation) {
-  const auto found = nodes_.find(observation.node);
-  if (found == nodes_.end()) return;
-  found->second.reports_role = observation.reachable;
+  Node* const node = find(observation.node);
+  if (node == nullptr) return;
+  node->reports_role = observation.reachable;
   if (!observation.reachable) return;
   has_roles_ = true;
-  show_life(found->second);
+  show_life(*node);
   if (observation.leader != observation.node) return;
   leader_ = observation.node;
-  entry_has_led_ = entry_has_led_ || found->second.is_entry;
+  entry_has_led_ = entry_has_led_ || node->is_entry;
 }
 
 void EntryNodes::completed(const Op& completion, NodeId asked) {
-  const auto found = nodes_.find(completion.node == kNoNode ? asked : completion.node);
-  if (!can_ask_one_node_ || found == nodes_.end()) return;
-  Node& node = found->second;
+  const NodeId id = completion.node == kNoNode ? asked : completion.node;
+  if (!can_ask_one_node_ || find(id) == nullptr) return;
+  Node& node = *find(id);
   const bool served = is_answer(completion);
   const bool answers = served || is_redirect(completion);
   if (answers) show_life(node);
@@ -71,18 +100,19 @@ void EntryNodes::completed(const Op& completion, NodeId asked) {
   node.served = node.served || served;
   node.served_before_faults = node.served_before_faults || (served && !had_faults_);
   if (plan_.system.declares_start_timeout && plan_.workload.name == "set" && completion.f == "read" && served)
-    vanished_.read(found->first, completion);
+    vanished_.read(id, completion);
   if (asked == kNoNode) {
     node.has_load = true;
+    if (others_.contains(id)) return;
     if (!answers) (had_faults_ ? refused_ : refused_before_faults_) = true;
     // A passive node that the load reaches and that serves it, as a promoted standby does.
-    if (served && !node.is_entry && plan_.client.policy.nodes.empty()) add_entry(found->first);
+    if (served && !node.is_entry && plan_.client.policy.nodes.empty()) add_entry(id);
     return;
   }
-  Node& entry = nodes_.at(asked);
+  Node& entry = *find(asked);
   ORDEAL_CHECK(entry.is_entry);
   entry.takes_changes = answers;
-  if (served) entry.stand_in = found->first == asked ? kNoNode : found->first;
+  if (served) entry.stand_in = id == asked ? kNoNode : id;
   if (!served) entry.error = completion.error;
 }
 
@@ -128,7 +158,9 @@ bool EntryNodes::has_loss_apart_from_start(MonotonicTime now) const {
 }
 
 void EntryNodes::healed() {
-  for (auto& [id, node] : nodes_) node.answers = false;
+  for (auto* nodes : {&nodes_, &others_}) {
+    for (auto& [id, node] : *nodes) node.answers = false;
+  }
 }
 
 bool EntryNodes::must_be_alive(NodeId node) const {

@@ -58,6 +58,8 @@ class EntryNodes {
   /// `asked`: the node that the examiner asked; kNoNode: the request was the load's.
   void completed(const Op& completion, NodeId asked);
   void excuse(NodeId node, Absence absence);
+  /// The others are no longer listed or asked. A new member must serve as all first members did.
+  void set_members(const std::vector<NodeId>& members);
   void restarted(NodeId node, MonotonicTime now);
   /// Until then, all nodes count as starting, because they may be waiting for their next retry.
   void postpone_limits(MonotonicTime until) { postponed_until_ = until; }
@@ -66,17 +68,21 @@ class EntryNodes {
   void fault_began();
   void healed();
 
-  /// All but twins.
+  /// The members, but no twins.
   [[nodiscard]] const std::map<NodeId, Node>& all() const { return nodes_; }
   /// Never empty.
   [[nodiscard]] const std::vector<NodeId>& entries() const { return entries_; }
-  [[nodiscard]] const Node& at(NodeId node) const { return nodes_.at(node); }
+  [[nodiscard]] const Node& at(NodeId node) const {
+    return (nodes_.contains(node) ? nodes_ : others_).at(node);
+  }
   [[nodiscard]] bool is_alive(NodeId node) const { return at(node).reports_role || at(node).answers; }
   /// Whether the run proves nothing if this node is not alive. Without `status`, nobody can know that of a
   /// node that gets no requests.
   [[nodiscard]] bool must_be_alive(NodeId node) const;
   [[nodiscard]] bool is_passive(NodeId node) const;
-  [[nodiscard]] bool is_excused(NodeId node) const { return at(node).absence != Absence::kNone; }
+  [[nodiscard]] bool is_excused(NodeId node) const {
+    return others_.contains(node) || at(node).absence != Absence::kNone;
+  }
   /// Whether the node is known to serve also when it does not lead.
   [[nodiscard]] bool serves_as_follower(NodeId node) const;
   /// Whether the node may have data of its own, which the load never touched. Its answers must not be checked
@@ -99,12 +105,14 @@ class EntryNodes {
 
  private:
   void add_entry(NodeId node);
+  [[nodiscard]] Node* find(NodeId node);
   static void show_life(Node& node);
 
   const Plan& plan_;
   const bool can_ask_one_node_;
   std::map<NodeId, Node> nodes_;
-  std::vector<NodeId> entries_;  ///< sorted
+  std::map<NodeId, Node> others_;  ///< spares, and nodes that were removed or may have been
+  std::vector<NodeId> entries_;    ///< sorted
   bool had_faults_ = false;
   bool refused_before_faults_ = false;  ///< a request of the load
   // Since the latest fault began.

@@ -29,6 +29,7 @@ Examiner::Examiner(const Plan& plan, ClientHosting hosting, Workload& workload, 
       workload_(workload),
       tally_(tally),
       faults_(faults),
+      recorder_(recorder),
       clients_(pool, record),
       nodes_(plan),
       part_(plan, workload, clients_, nodes_, tally),
@@ -193,6 +194,7 @@ bool Examiner::run_baseline(Now now, RunOutput& output) {
 
 void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (stage_ >= Stage::kColdReads) return;
+  if (first_start_ == Duration()) first_start_ = recorder_.since_start(now.monotonic);
   health_.run_due(now.monotonic, no_fault, output);
   if (!in_charge_) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
@@ -433,6 +435,9 @@ bool Examiner::run_last_requests(Now now, bool changes_open, RunOutput& output) 
     thorough_ = thorough_ && recovery_.recovered() && tally_.blames().empty();
     recovery_.begin_final_reads(now.monotonic, output);
     read_back_.begin(now.monotonic, recovery_.recovered(), thorough_);
+    // On a busy machine, only this wait shows that an upgrade is to blame.
+    if (faults_.upgrades() > 0 && !recovery_.recovered())
+      read_back_.wait_until(now.monotonic + plan_.expect_recovery * 2 + first_start_ * 3);
   }
   if (stage_ == Stage::kFinalReads) {
     if (!run_reads(now, changes_open, output)) return false;

@@ -144,6 +144,7 @@ class Examiner {
   Workload& workload_;
   Tally& tally_;
   FaultRunner& faults_;
+  const Recorder& recorder_;
   ExaminerClients clients_;
   EntryNodes nodes_;
   const ExaminerPart part_;
@@ -167,6 +168,7 @@ class Examiner {
   Stage stage_ = Stage::kStarting;
   bool thorough_ = true;
   bool fault_active_ = false;
+  Duration first_start_;  ///< until the load began
   // Of a round's recovery.
   MonotonicTime last_well_;
   std::optional<MonotonicTime> first_well_;

@@ -8,6 +8,7 @@
 #include "controller/run/examiner/examiner_part.h"
 #include "controller/run/final_answers.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <map>
@@ -32,6 +33,8 @@ class ReadBack : private ExaminerPart {
   /// `recovered` false: the cluster serves nobody, and gets only a moment. `waits_for_nodes` false: the run
   /// cannot be valid, so any node's answer will do.
   void begin(MonotonicTime now, bool recovered, bool waits_for_nodes);
+  /// Reads that get no answer go on until then.
+  void wait_until(MonotonicTime end) { deadline_ = std::max(deadline_, end); }
   /// Takes the answers to final reads, and to the probes that come before a dequeue.
   void replied(const ExaminerClients::Reply& reply, MonotonicTime now);
   /// `changes_open`: an operation that is not a final read may still take effect. True: the reads are over.

@@ -2,6 +2,7 @@
 
 #include "common/check.h"
 #include "controller/plan/lock_rules.h"
+#include "controller/plan/member_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/commands/command_terms.h"
 
@@ -335,9 +336,12 @@ std::set<NodeId> Recovery::servers_before_faults(const std::string& kind) const 
   for (const auto& [name, service] : services_) {
     std::set<NodeId> servers;
     for (const auto& [node, answers] : service.nodes) {
-      if (!answers.is_unsteady && answers.successes > answers.refusals * 2 + 1 && !nodes_.is_excused(node))
-        servers.insert(node);
+      if (!answers.is_unsteady && answers.successes > answers.refusals * 2 + 1) servers.insert(node);
     }
+    // If every first member served, so must those that have joined.
+    if (plan_.system.members && servers.size() > 1 && std::ranges::equal(servers, first_members(plan_)))
+      servers.insert(nodes_.entries().begin(), nodes_.entries().end());
+    std::erase_if(servers, [&](NodeId node) { return nodes_.is_excused(node); });
     if ((kind.empty() || kind == name) && servers.size() > most.size()) most = std::move(servers);
   }
   return most;

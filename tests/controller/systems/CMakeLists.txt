@@ -10,6 +10,7 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_add_test(NAME systems_upload_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/upload_test.py)
   ordeal_add_test(NAME systems_extending_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extending_test.py)
   ordeal_add_test(NAME systems_rules_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rules_test.py)
+  ordeal_add_test(NAME systems_members_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/members_test.py)
   ordeal_add_test(NAME systems_assertions_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/assertions_test.py)
   ordeal_add_test(NAME systems_http_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/http_test.py)
   ordeal_add_test(NAME systems_service_load_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/service_load_test.py)
@@ -37,6 +38,6 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_add_test(NAME findings_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/findings.py --runs 1 --no-cures
                                              $<TARGET_FILE:ordeal> etcd-stale-read etcd-watch-drops-delete mariadb-lost-update)
   set_tests_properties(findings_test PROPERTIES LABELS integration TIMEOUT 600)
-  set_tests_properties(systems_folders_test systems_upload_test systems_extending_test systems_rules_test systems_assertions_test systems_http_test PROPERTIES
+  set_tests_properties(systems_folders_test systems_upload_test systems_extending_test systems_rules_test systems_members_test systems_assertions_test systems_http_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600 COST 1000)
 endif()

@@ -59,7 +59,7 @@ TEST(AttachedApplication, LosesRepliesOnlyInAPlanOfTheUsersOwn) {
 TEST(Application, OfOneReplicaMustLoseNoRequestUnlessItsDescriptionRelaxesThat) {
   const auto lossless_replicas = [](const std::string& line) {
     const std::string text = "version: 1\nname: shop\nentry: web\n" + line;
-    return foreign_system(parse_system(text, "system.yaml").value(), {}, {}).lossless_replicas;
+    return foreign_system(parse_system(text, "system.yaml").value(), {}, {}, 1, {}).lossless_replicas;
   };
   EXPECT_EQ(lossless_replicas(""), 1U);
   EXPECT_EQ(lossless_replicas("lossless_replicas: 2\n"), 2U);

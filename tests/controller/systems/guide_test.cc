@@ -20,5 +20,13 @@ TEST(Guide, ShowsTheFilesOfTheSmallStoreAsTheyAre) {
   }
 }
 
+TEST(Guide, ShowsTheMembersOfEtcdAsTheyAre) {
+  const std::string file = test::read_file(std::string(ORDEAL_SOURCE_DIR) + "/systems/etcd/system.yaml");
+  const std::size_t begin = file.find("\nmembers:");
+  ASSERT_NE(begin, std::string::npos);
+  EXPECT_THAT(test::read_file(std::string(ORDEAL_SOURCE_DIR) + "/docs/guides/your-own-database.md"),
+              testing::HasSubstr(file.substr(begin, file.find("faults:", begin) - begin) + "```\n"));
+}
+
 }  // namespace
 }  // namespace ordeal
