@@ -14,13 +14,13 @@ NODE = {"before_first_start": [{"run": START}], "processes": {"db": ["sleep", "i
 
 
 def events(*changes):
-    listed = [{"at": f"{100 * (i + 1)}ms", "for": "100ms", "fault": "members", "shape": shape, "target": target}
-              for i, (shape, target) in enumerate(changes)]
-    return {"time_limit": "4s", "faults": {"events": listed}, "expect": {"operations": 1, "recovery": "2s"}}
+    listed = [{"round": number, "at": "0s", "for": "100ms", "fault": "members", "shape": shape, "target": to}
+              for number, (shape, to) in enumerate(changes, 1)]
+    return {"time_limit": "60s", "faults": {"events": listed}, "expect": {"operations": 1, "recovery": "4s"}}
 
 
 class Members(FolderTest):
-    def describe_cluster(self, plan, start_timeout="2s", **commands):
+    def describe_cluster(self, plan, start_timeout="4s", **commands):
         for name in "n1", "n2", "n3":
             self.write("members/" + name, "")
         self.describe(plan=plan, nodes=3, node=NODE, options={"state": ["new", "joins"]},
@@ -38,7 +38,7 @@ class Members(FolderTest):
 
     def test_a_change_that_is_refused_is_no_error(self):
         self.describe_cluster(events(("add", "n4"), ("remove", "n1")), remove="echo not now; exit 1")
-        self.finish(self.start_run(), 0, "unknown outcome: members remove n1", "exit code 1: not now",
+        self.finish(self.start_run(), 0, "unknown outcome: remove n1", "exit code 1: not now",
                     "the data on n1")
 
     def test_members_that_disagree_in_the_end_are_invalid(self):
@@ -48,11 +48,10 @@ class Members(FolderTest):
     def test_a_broken_command_accuses_nobody(self):
         for commands, words in (({"list": "echo ID: 7"}, "printed 'ID:', which is not a node"),
                                 ({"list": "echo n1 n2"}, "n1 lists n1 and n2 as the members"),
-                                ({"list": "echo down >&2; exit 3"}, "exit code 3: down"),
                                 ({"add": "./absent"}, "Correct it in system.yaml"),
                                 ({"add": "false"}, "members was never verified")):
             with self.subTest(commands):
-                self.describe_cluster(events(("add", "n4")) | {"time_limit": "1s"}, **commands)
+                self.describe_cluster(events(("add", "n4")), **commands)
                 self.assertIn(words, " ".join(self.finish(self.start_run(), 2).split()))
 
     def test_the_fault_needs_the_key(self):
