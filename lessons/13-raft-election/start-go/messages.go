@@ -1,6 +1,6 @@
 package main
 
-// The bodies of the messages in labs 13 to 17.
+// The bodies of the messages in labs 13 to 17, and 20.
 
 type VoteRequest struct {
 	Term         int `json:"term"`
@@ -40,4 +40,6 @@ type Op struct {
 	To      *int   `json:"to,omitempty"`
 	Client  string `json:"client,omitempty"`  // for lab 16
 	Request int64  `json:"request,omitempty"` // the same
+
+	Members []string `json:"members,omitempty"` // for lab 20
 }

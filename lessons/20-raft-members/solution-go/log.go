@@ -1,0 +1,1 @@
+../../14-raft-replication/start-go/log.go

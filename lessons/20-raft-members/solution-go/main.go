@@ -1,0 +1,1 @@
+../start-go/main.go

@@ -1,0 +1,1 @@
+../../14-raft-replication/solution-go/replication.go

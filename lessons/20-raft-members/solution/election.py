@@ -1,0 +1,1 @@
+../../13-raft-election/solution/election.py

@@ -1,0 +1,1 @@
+../../15-raft-restarts/solution/restarts.py

@@ -1,0 +1,5 @@
+package main
+
+func main() {
+	Run(func(n *Node) { NewMembers(n) })
+}

@@ -1,0 +1,1 @@
+../../13-raft-election/start-go/messages.go
