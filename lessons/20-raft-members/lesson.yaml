@@ -284,7 +284,7 @@ steps:
     points: 2
     needs_previous: true
     seconds: 600
-    search: {plan: search.yaml, varied_steps: 100000}
+    search: {plan: search.yaml, steps: 10000, varied_steps: 120000, real_time: faults.yaml}
     hints:
       - A reply can come from a node that has been removed since. Does it count, or crash the leader?
       - Does a node that is added again keep a matchIndex from an earlier term? Does a node that becomes a member have an election timer?

@@ -44,11 +44,13 @@ class Members(Restarts):
 
     on_remove_member = on_add_member
 
-    def on_cas(self, request: Body) -> None:
+    def change_and_serve(self, request: Body) -> None:
         """This is how the search changes the members. Keep it."""
         node = f"n{request['to'] % 5 + 1}"
         self.change(node, node not in self.members, None)
         self.serve(request)
+
+    on_cas = change_and_serve
 
 
 if __name__ == "__main__":

@@ -47,12 +47,16 @@ LATE_SYNC = [
 # name -> (labs, edits...). The texts allow all of these.
 RIGHT = {
     "slowest gossip": ((11, 12), ("every(0.2,", "every(0.5,")),
-    "fastest timers": ((13, 14, 15), ("(0.5, 1.0)", "(0.5, 0.6)"), ("0.1, self", "0.05, self")),
-    "slowest timers": ((13, 14, 15), ("(0.5, 1.0)", "(0.9, 1.0)"), ("0.1, self", "0.2, self")),
+    "fastest timers": ((13, 14, 15, 20), ("(0.5, 1.0)", "(0.5, 0.6)"), ("0.1, self", "0.05, self")),
+    "slowest timers": ((13, 14, 15, 20), ("(0.5, 1.0)", "(0.9, 1.0)"), ("0.1, self", "0.2, self")),
     "no-op, and one entry at a time": ((14, 15), NO_OP, ("BATCH_MAX = 64", "BATCH_MAX = 1")),
     "batches on slow heartbeats": (
         (14, 15), ("op})\n        self.send_heartbeats()", "op})"), ("0.1, self", "0.2, self")),
     "no-op and ReadIndex": (
         (14, 15), NO_OP, ("        self.waiting[len", READ_INDEX + "        self.waiting[len")),
     "forwards reads": ((14, 15), (REFUSE, FORWARD + REFUSE)),
+    "sends to nodes that are not members": (
+        (20,), ("        self.peers = [name for name in self.members if name != self.name]\n", ""),
+        ("super().count_vote(reply)",
+         'super().count_vote(reply) if reply["src"] in self.members else self.observe(reply["term"])')),
 }

@@ -18,7 +18,9 @@ from lab_variants import LATE_SYNC, RIGHT
 LESSONS = Path(__file__).resolve().parents[3] / "lessons"
 # These solutions use a library without virtual time, so Ordeal runs them in real time.
 IN_REAL_TIME = Path(__file__).resolve().parent / "real_time"
-LABS = range(11, 19)
+LABS = [*range(11, 19), 20]
+# For each lab that continues a program, the lab which that program comes from.
+BUILDS_ON = {14: 13, 15: 14, 16: 15, 17: 16, 20: 15}
 
 
 class LabTest(unittest.TestCase):
@@ -76,7 +78,12 @@ class Sample(LabTest):
         return super().learn(folder, *words, "--lessons", self.root / "lessons", code=code)
 
     def test_solutions_pass(self):
-        self.side_by_side(2, [(self.passes, lab, "Ada") for lab in (11, 13, 17)])
+        self.side_by_side(2, [(self.passes, lab, "Ada") for lab in (11, 13, 17, 20)])
+
+    def test_a_change_of_members_before_the_first_commit_of_a_term_is_explained(self):
+        out = self.learn(self.solve(20, "Ada", [(" and has_committed_own_entry", "")]), "check", code=1)
+        self.assertRegex(out, r"(?s)2\. .* passed.*committed an entry of its own term")
+        self.assert_player(out)
 
     def test_a_solution_runs_in_real_time_and_with_the_shipped_library_in_virtual_time(self):
         self.passes(12, "Ada", None, IN_REAL_TIME)
@@ -112,7 +119,13 @@ class Matrix(LabTest):
         self.side_by_side(2, [(self.passes, lab, how, how) for how in RIGHT for lab in RIGHT[how][0]])
 
     def test_other_correct_programs_pass_in_real_time(self):
-        jobs = [(self.passes, lab, how, how, IN_REAL_TIME) for how in RIGHT for lab in RIGHT[how][0]]
+        def passes_lab_20(how):
+            """Lab 20 has no solution in IN_REAL_TIME, so the shipped one refuses virtual time."""
+            refusal = "Members._take_virtual_input = lambda *_: exit(); Members().run()"
+            folder = self.solve(20, how, [*RIGHT[how][1:], ("Members().run()", refusal)])
+            self.assertIn("The search was skipped", self.learn(folder, "check"))
+        jobs = [(passes_lab_20, how) if lab == 20 else (self.passes, lab, how, how, IN_REAL_TIME)
+                for how in RIGHT for lab in RIGHT[how][0]]
         self.side_by_side(3, jobs)
 
     def test_solutions_pass_and_wrong_answers_fail(self):
@@ -120,7 +133,7 @@ class Matrix(LabTest):
         if language:
             print("skipped: the answers in Go, which is not installed")
         salt = "abc"[int(os.environ.get("ORDEAL_TURN", 0)) % 3]
-        self.learn(self.root, "test", "--only", "11-18", "--jobs", 2, "--salt", salt, *language)
+        self.learn(self.root, "test", "--only", "11-18,20", "--jobs", 2, "--salt", salt, *language)
 
     def test_a_leader_may_send_before_its_own_sync(self):
         self.assertIn("10 of 10", self.learn(self.solve(16, "Ada", LATE_SYNC), "grade", "..", "--only", 16))
@@ -128,8 +141,8 @@ class Matrix(LabTest):
     def test_starters_earn_nothing(self):
         def grade(lab):
             folder = self.start(lab)
-            if 13 < lab < 18:
-                for file in LESSONS.glob(f"{lab - 1}-*/solution/*.py"):
+            if lab in BUILDS_ON:
+                for file in LESSONS.glob(f"{BUILDS_ON[lab]}-*/solution/*.py"):
                     shutil.copy(file, folder)
             self.assertIn("): 0 of ", self.learn(folder, "grade", "..", "--only", lab))
         self.side_by_side(3, [(grade, lab) for lab in LABS])
