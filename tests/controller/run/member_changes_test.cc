@@ -152,8 +152,8 @@ TEST(MemberChanges, AMemberThatNeverLearnsOfAChangeShowsInTheViews) {
   EXPECT_EQ(cluster.finish(changes).outcome, EnvironmentOutcome::kDeclined);
   changes.begin_comparison(seconds(10), cluster.now);
   EXPECT_EQ(cluster.finish(changes).outcome, EnvironmentOutcome::kDeclined);
-  EXPECT_THAT(changes.views(), testing::ElementsAre(testing::Pair(NodeId(2), members_of({2, 3, 4})),
-                                                    testing::Pair(NodeId(3), members_of({1, 2, 3}))));
+  EXPECT_THAT(changes.views(), ::testing::ElementsAre(::testing::Pair(NodeId(2), members_of({2, 3, 4})),
+                                                      ::testing::Pair(NodeId(3), members_of({1, 2, 3}))));
 }
 
 TEST(MemberChoice, ARandomRemovalTakesWhomTheLeaderCannotReach) {
@@ -167,7 +167,7 @@ TEST(MemberChoice, ARandomRemovalTakesWhomTheLeaderCannotReach) {
   EXPECT_EQ(choose("leader", false, {members_of({1, 2, 3}), members_of({4}), {}, 3})->voters,
             members_of({2, 3, 4}));
   EXPECT_THAT(choose("leader", false, {members_of({1, 2, 3}), {}, {}, 3}).error().message,
-              testing::HasSubstr("members.min"));
+              ::testing::HasSubstr("members.min"));
 }
 
 TEST(MemberTargets, AMinorityIsOneOfBothSetsOfMembers) {
