@@ -12,7 +12,7 @@ ordeal_library(run
           examiner/crowded_nodes.cc examiner/entry_nodes.cc examiner/examiner.cc examiner/examiner_clients.cc examiner/damage_reads.cc fault_runner.cc final_answers.cc holder_faults.cc
           holder_link.cc parts.cc examiner/read_back.cc readiness.cc examiner/recovery.cc examiner/recovery_requests.cc replica_log.cc examiner/roll_call.cc commands/same_error.cc
           fault_triggers.cc examiner/round_reads.cc rounds.cc run_excuses.cc run_loop.cc run_operations.cc run_phase.cc
-          fault_members.cc member_changes.cc run_members.cc
+          fault_members.cc fault_victims.cc member_changes.cc run_members.cc
           standing_faults.cc tally.cc examiner/vanished_elements.cc examiner/visits.cc
           examiner/cold_reads.cc examiner/warm_answers.cc
           examiner/backlog.cc examiner/baseline.cc examiner/disk_restarts.cc examiner/examiner_part.cc fault_places.cc fault_restarts.cc examiner/quiescence.cc random_rounds.cc examiner/served_share.cc

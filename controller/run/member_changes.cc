@@ -156,6 +156,14 @@ void MemberChanges::take_view(std::vector<NodeId> view, MonotonicTime now) {
   // A removed node may never learn of its removal.
   if (is_witness) task.agreeing.clear();
   const std::optional<MemberStep> command = task.changes ? next_command(view) : std::nullopt;
+  const auto next =
+      std::ranges::find_if(joiners_, [](const auto& each) { return each.second != Joiner::kJoined; });
+  // This node is to be asked for the addition, once the new one is wiped.
+  if (task.changes && next != joiners_.end() && next->second == Joiner::kUnwiped &&
+      !has_node(view, next->first)) {
+    task.again = now + kTakesEffectWithin;
+    return;
+  }
   if (!command || command == task.command) return ask_next_node(now);
   task.command = command;
   task.is_command_due = true;
@@ -191,7 +199,10 @@ std::optional<MemberStep> MemberChanges::next_restart(const IsStruck& is_struck)
   for (const auto& [node, stage] : joiners_) {
     MemberStep step{Action::kRestart, node, node, with_nodes(join_view_, {node}), stage == Joiner::kUnwiped};
     if (stage == Joiner::kUnwiped && !system_.members->starts_first) step.members.clear();
-    const bool is_due = stage == Joiner::kUnwiped || stage == Joiner::kMayStart ||
+    // Its removal was shown by all members, but a system may have taken that back since.
+    const auto lists_it = [id = node](const auto& view) { return has_node(view.second, id); };
+    const bool is_out = !views_.empty() && std::ranges::none_of(views_, lists_it);
+    const bool is_due = (stage == Joiner::kUnwiped && is_out) || stage == Joiner::kMayStart ||
                         (stage >= Joiner::kStarted && idle_.contains(node));
     if (is_due && !is_struck(node)) return step;
     if (stage != Joiner::kJoined) break;

@@ -4,8 +4,8 @@
 #include "checkers/simple/fault_times.h"
 #include "common/ring_words.h"
 #include "controller/timeline/events.h"
+#include "controller/timeline/members.h"
 #include "controller/timeline/wording.h"
-#include "nemesis/faults/targets.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -289,7 +289,7 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
   if (fault.traits().kind == FaultKind::kUpgrade && fault.change)
     return "of " + printable(fault.change->workloads);
   if (fault.is(FaultShape::kMembersReplace))
-    return fmt::format("replace {} by {}", node_list_words(without(fault.nodes, fault.added)),
+    return fmt::format("replace {} by {}", node_list_words(leaving_nodes(fault)),
                        node_list_words(fault.added));
   if (fault.cuts.empty()) {
     std::string text = fault.traits().cuts_links ? "" : fault.shape;

@@ -1,19 +1,23 @@
 #include "controller/timeline/members.h"
 
-#include "nemesis/faults/targets.h"
-
 #include <algorithm>
 
 namespace ordeal::report {
 namespace {
 
 std::vector<NodeId> members_before(const FaultRecord& change) {
-  std::vector<NodeId> members = without(change.members, change.added);
-  std::ranges::copy(without(change.nodes, change.added), std::back_inserter(members));
+  std::vector<NodeId> members = leaving_nodes(change);
+  std::ranges::set_difference(change.members, change.added, std::back_inserter(members));
   return members;
 }
 
 }  // namespace
+
+std::vector<NodeId> leaving_nodes(const FaultRecord& change) {
+  std::vector<NodeId> nodes;
+  std::ranges::set_difference(change.nodes, change.added, std::back_inserter(nodes));
+  return nodes;
+}
 
 std::vector<std::vector<NodeId>> possible_members(const std::vector<FaultRecord>& faults, std::uint32_t nodes,
                                                   Duration from, Duration to) {

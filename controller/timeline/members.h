@@ -8,6 +8,9 @@
 
 namespace ordeal::report {
 
+/// The nodes that a change removes.
+[[nodiscard]] std::vector<NodeId> leaving_nodes(const FaultRecord& change);
+
 /// Every set of nodes that may have been the members at some moment between the two times. Never empty.
 [[nodiscard]] std::vector<std::vector<NodeId>> possible_members(const std::vector<FaultRecord>& faults,
                                                                 std::uint32_t nodes, Duration from,

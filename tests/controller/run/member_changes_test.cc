@@ -85,9 +85,11 @@ class ModelCluster {
     if (!step.members.empty()) views_[step.node] = {};
   }
 
-  /// An isolated node shows a change that nobody else ever sees.
+  /// An isolated leader shows a change that nobody else ever sees. The next leader overwrites it.
   void change(const MemberStep& step) {
     const bool is_isolated = is_flaky && rng_.chance(1, 3);
+    if (views_.contains(isolated_)) views_[isolated_] = committed;
+    isolated_ = is_isolated ? step.node : kNoNode;
     Members& members = is_isolated ? views_[step.node] : committed;
     std::erase(members, step.member);
     if (step.action == Action::kAdd)
@@ -95,6 +97,7 @@ class ModelCluster {
   }
 
   Rng rng_;
+  NodeId isolated_;
   std::map<NodeId, Members> views_;  ///< of the nodes that run
 };
 
