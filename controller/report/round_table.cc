@@ -95,7 +95,8 @@ std::string replay_command(const RunInfo& info, const RoundResult& round) {
     return words.size() > 1 && (words[1] == "run" || words[1] == "races");
   };
   const std::vector<std::string>& typed = is_run(info.command) ? info.command : info.repeat;
-  if (round.name.empty() || !is_run(typed)) return "";
+  // What a change of members does depends on the changes of all earlier rounds.
+  if (round.name.empty() || !is_run(typed) || round.name.find("members ") != std::string::npos) return "";
   std::vector<std::string> words = words_for_one_round(typed);
   words.insert(words.end(), {"--only", round.name});
   return command_words(words);

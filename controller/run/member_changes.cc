@@ -136,7 +136,8 @@ void MemberChanges::take_view(std::vector<NodeId> view, MonotonicTime now) {
   task.agreeing.erase(node);
   const bool agrees = is_wanted(view);
   const bool is_witness = has_node(witnesses(), node);
-  views_[node] = view;
+  repeating_.erase(node);
+  if (std::exchange(views_[node], view) == view) repeating_.insert(node);
   // Each node that joins gets the whole time.
   if (joiners_.contains(node) && has_node(view, node) &&
       std::exchange(joiners_.at(node), Joiner::kJoined) != Joiner::kJoined)
@@ -255,7 +256,7 @@ std::string MemberChanges::obstacle() const {
     const std::vector<NodeId>& wanted = task_->changes ? nodes : members_;
     if (!views_.contains(node) || views_.at(node) == wanted || joiners_.contains(node)) continue;
     return fmt::format("{} lists {} as the members, and not {}{}", node_name(node),
-                       views_.at(node).empty() ? "nobody" : name_nodes(views_.at(node)), name_nodes(wanted),
+                       name_nodes(views_.at(node)), name_nodes(wanted),
                        task_->command_error.empty() ? "" : ". " + task_->command_error);
   }
   for (const NodeId node : nodes) {

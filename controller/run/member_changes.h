@@ -49,6 +49,9 @@ class MemberChanges {
   /// Of the latest task.
   [[nodiscard]] const std::map<NodeId, std::vector<NodeId>>& views() const { return views_; }
 
+  /// The node has given its view more than once in a row, so that is not just a moment of a change.
+  [[nodiscard]] bool has_repeated(NodeId node) const { return repeating_.contains(node); }
+
   /// Requires: it is not busy, and `goal` is the open change if there is one.
   void begin_change(const MembersFault& goal, NodeId leader, MonotonicTime now);
   /// Only waits until the certain members show the same members. Requires: it is not busy.
@@ -105,6 +108,7 @@ class MemberChanges {
   std::vector<NodeId> join_view_;  ///< the members that a joining node is told of
   std::optional<Task> task_;
   std::map<NodeId, std::vector<NodeId>> views_;
+  std::set<NodeId> repeating_;
   std::string broken_command_;
 };
 

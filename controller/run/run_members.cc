@@ -67,11 +67,13 @@ bool RunLoop::State::run_last_views() {
   std::set<std::vector<NodeId>> distinct;
   for (const auto& [node, view] : members.views()) {
     views[node_name(node)] = name_nodes(view);
-    distinct.insert(view);
+    if (members.has_repeated(node)) distinct.insert(view);
   }
   const bool differs = result->outcome == EnvironmentOutcome::kDeclined && distinct.size() > 1;
   if (result->outcome == EnvironmentOutcome::kDeclined && !differs)
-    tally.blame(kMembersCommand, "the members could not be confirmed after the last heal: " + result->reason);
+    tally.blame(kMembersCommand,
+                "the last change of members was undone, or could not be confirmed after the last heal: " +
+                    result->reason);
   recorder.append(make_op(kNemesisProcess, kMemberViews, {},
                           Value::Map{{"views", std::move(views)}, {"differ", differs}}),
                   now.monotonic, *output);

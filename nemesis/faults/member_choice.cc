@@ -34,6 +34,8 @@ Result<MembersFault> choose_addition(const FaultRequest& request, const Roster& 
   cluster.member_sets.clear();
   Result<std::vector<NodeId>> added =
       choose_targets(request.target.empty() ? "one" : request.target, cluster, rng);
+  if (!added.ok() && !request.target.empty())
+    return Error{ErrorCode::kUnavailable, request.target + " is a member already, or another fault holds it"};
   if (!added.ok()) return no_spare();
   return change_of(roster, *std::move(added), {});
 }

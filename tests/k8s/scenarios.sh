@@ -279,6 +279,16 @@ other_system() {
   all_verified 3
 }
 
+changed_members() {
+  cp -r "$tests/../../systems/etcd" .
+  sed -i 's|^node:|&\n  image: k8s-lab.local/etcd:1|' etcd/system.yaml
+  plan 3m 'round: 1, at: 0s, for: 1s, fault: members, shape: replace, target: n1' \
+    "round: 2, at: 0s, for: 2s, $cut, target: n2" 'round: 2, at: 0s, for: 1s, fault: members, shape: add, target: n1'
+  sed -i 's/^nodes: 3/spares: 1/' plan.yaml
+  run 0 --env k8s --system ./etcd --plan plan.yaml
+  all_verified 3
+}
+
 # However a run as a Job is ended, its verdict comes home.
 job_interrupted() {
   local from=office

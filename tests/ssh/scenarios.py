@@ -420,6 +420,18 @@ class Long(Case):
         self.finish(self.start("--system", "etcd"), 0)
         figure(f"etcd: valid with {len(self.verified())} faults")
 
+    def test_a_member_of_etcd_leaves_and_joins_again(self):
+        if not on("db1", "command -v etcd"):
+            self.skipTest("etcd is not installed")
+        system = shutil.copytree(pathlib.Path(__file__).resolve().parents[2] / "systems/etcd",
+                                 self.folder / "etcd")
+        description = system / "system.yaml"
+        description.write_text(description.read_text().replace("\nmembers:\n", "\nmembers:\n  min: 2\n"))
+        change = "{{round: {}, at: 0s, for: 1s, fault: members, shape: {}, target: n1}}"
+        plan = self.plan(120, [change.format(1, "remove"), change.format(2, "add")])
+        self.finish(self.start("--system", system, "--nodes", "3", *plan), 0)
+        self.assertEqual(len(self.verified()), 2)
+
     def test_etcd_survives_faults_inside_its_writes(self):
         if not on("db1", "command -v etcd"):
             self.skipTest("etcd is not installed")

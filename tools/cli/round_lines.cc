@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/campaign/run_so_far.h"
+#include "controller/plan/member_rules.h"
 #include "controller/report/node_names.h"
 #include "controller/report/round_table.h"
 #include "controller/timeline/wording.h"
@@ -39,7 +40,12 @@ std::vector<std::string> RoundLines::take(const RunProgress& progress) {
     return {"note: the table will have the further rounds, because the history cannot be followed: " +
             so_far.error().message};
   std::vector<std::string> lines;
-  for (; so_far.ok() && shown_ + (is_last ? 0 : 1) < so_far->rounds.size(); ++shown_)
+  // A change of members that is just beginning may turn out to belong to the round before.
+  const auto held_back = [&]() -> std::size_t {
+    return is_last ? 0 : changes_members(plan_) && !so_far->rounds[shown_].recovered_in ? 2 : 1;
+  };
+  for (; so_far.ok() && shown_ < so_far->rounds.size() && shown_ + held_back() < so_far->rounds.size();
+       ++shown_)
     lines.push_back(
         report::with_node_names(round_line(so_far->rounds[shown_], progress.left), plan_.system.node_names));
   return lines;

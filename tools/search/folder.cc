@@ -32,6 +32,14 @@ bool is_kept_run(const fs::path& run) {
          run.has_filename();
 }
 
+/// A link to a removed run would make a copy of the search's folder fail.
+void remove_dead_links(const fs::path& store) {
+  for (const fs::path& link : {store / "latest", store / "search" / "latest", store / "current"}) {
+    if (std::error_code ignored; fs::is_symlink(link, ignored) && !fs::exists(link, ignored))
+      fs::remove(link, ignored);
+  }
+}
+
 }  // namespace
 
 fs::path Folder::place_of(const std::string& name, const std::string& identity) {
@@ -171,6 +179,7 @@ void Folder::prune(const std::deque<Record>& records, const std::vector<Problem>
       fs::remove_all(path_ / record->run, ignored);
     }
   }
+  remove_dead_links(kept());
 }
 
 void Folder::remove_unrecorded(const std::deque<Record>& records) const {
@@ -179,6 +188,7 @@ void Folder::remove_unrecorded(const std::deque<Record>& records) const {
     if (std::error_code ignored; std::ranges::find(records, name.string(), &Record::run) == records.end())
       fs::remove_all(run, ignored);
   }
+  remove_dead_links(kept());
 }
 
 }  // namespace ordeal::search

@@ -42,11 +42,15 @@ Visits::Visits(const ExaminerPart& part, Rng rng) : ExaminerPart(part), rng_(rng
     if (!shown.is_entry && nodes_.is_passive(node)) continue;
     may_visit(plan_) && !workload_.follows_clients() ? void(due_[node]) : left_out_.push_back(node);
   }
+  for (NodeId spare(plan_.nodes - plan_.spares + 1); spare.value() <= plan_.nodes; ++spare) {
+    if (!has_load(plan_, spare) && may_visit(plan_) && !workload_.follows_clients()) due_.try_emplace(spare);
+  }
 }
 
 void Visits::send_due(Now now, RunOutput& output) {
   for (auto& [node, due] : due_) {
     if (now.monotonic < due || clients_.count_open(node) > 0) continue;
+    if (!nodes_.at(node).was_alive && node.value() + plan_.spares > plan_.nodes) continue;
     due = now.monotonic + gap_of(plan_);
     const bool takes_changes = nodes_.at(node).takes_changes;
     std::optional<Op> op =

@@ -120,7 +120,7 @@ class Starter(FolderTest):
         self.finish(self.start_run(), 2, "verdict: vacuous", "read-only was never verified")
 
     def test_a_workload_that_runs_out_is_vacuous(self):
-        self.change("seats.py", "range(count)", "range(50)")
+        self.change("seats.py", "range(count)", "range(10)")
         self.finish(self.start_run(), 2, "verdict: vacuous", "ran out")
 
     def test_mistakes_are_refused_before_the_load(self):

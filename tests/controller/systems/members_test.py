@@ -16,7 +16,7 @@ NODE = {"before_first_start": [{"run": START}], "processes": {"db": ["sleep", "i
 def events(*changes):
     listed = [{"round": number, "at": "0s", "for": "100ms", "fault": "members", "shape": shape, "target": to}
               for number, (shape, to) in enumerate(changes, 1)]
-    return {"time_limit": "60s", "faults": {"events": listed}, "expect": {"operations": 1, "recovery": "4s"}}
+    return {"time_limit": "60s", "faults": {"events": listed}, "expect": {"operations": 1}}
 
 
 class Members(FolderTest):
@@ -42,17 +42,26 @@ class Members(FolderTest):
                     "the data on n1")
 
     def test_members_that_disagree_in_the_end_are_invalid(self):
-        self.describe_cluster(events(("add", "n4")), list="[ {{name}} = n3 ] && echo n1,n2,n3 || ls members")
+        plan = events(("add", "n4")) | {"expect": {"operations": 1, "recovery": "6s"}}
+        self.describe_cluster(plan, list="[ {{name}} = n3 ] && echo n1,n2,n3 || ls members")
         self.finish(self.start_run(), 1, "n2 lists n1, n2, n3 and n4; n3 lists n1, n2 and n3")
 
     def test_a_broken_command_accuses_nobody(self):
         for commands, words in (({"list": "echo ID: 7"}, "printed 'ID:', which is not a node"),
                                 ({"list": "echo n1 n2"}, "n1 lists n1 and n2 as the members"),
+                                ({"list": "false | cat"}, "printed no member"),
                                 ({"add": "./absent"}, "Correct it in system.yaml"),
                                 ({"add": "false"}, "members was never verified")):
             with self.subTest(commands):
                 self.describe_cluster(events(("add", "n4")), **commands)
                 self.assertIn(words, " ".join(self.finish(self.start_run(), 2).split()))
+
+    def test_a_fault_that_wipes_a_node_is_refused_beside_it(self):
+        plan = events(("add", "n4"))
+        plan["faults"]["events"].append({"round": 2, "at": "0s", "for": "1s", "fault": "renew"})
+        steps = [{"node": action} for action in ("kill", "wipe", "start")]
+        self.describe(plan=plan, nodes=3, members=COMMANDS, faults={"renew": {"inject": steps}})
+        self.finish(self.start_run(), 254, "renew wipes its node")
 
     def test_the_fault_needs_the_key(self):
         self.describe(plan=events(("remove", "one")), nodes=3)
