@@ -190,7 +190,7 @@ class Client(etcd.Client):
         return revision_in(created["result"])
 
     def require_service(self, op: Op, seconds: float) -> None:
-        """A watch without news says nothing about a member that is cut off, so that must not count as served."""
+        """A member that is cut off has no news for a watch either, and that must not count as served."""
         try:
             self.on_ping({**op, "node": op["asked"], "timeout_ms": seconds * 1000})
         except (OSError, ServerError, http.client.HTTPException) as error:

@@ -36,7 +36,8 @@ class Link:
         reply_to = f"{self.inbox}.{self.requests}"
         command = f"PUB {subject} {reply_to}"
         if headers:
-            head = "".join(["NATS/1.0\r\n", *(f"{name}: {value}\r\n" for name, value in headers.items()), "\r\n"])
+            lines = "".join(f"{name}: {value}\r\n" for name, value in headers.items())
+            head = f"NATS/1.0\r\n{lines}\r\n"
             command, text = f"H{command} {len(head)}", head + text
         self.socket.sendall(f"{command} {len(text)}\r\n{text}\r\n".encode())
         # An old and a new leader may both answer a request.
