@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(ordeal VERSION 0.6.0 LANGUAGES C CXX DESCRIPTION "A chaos-and-consensus testbed")
 
 # A project that has this one as a folder, by FetchContent or add_subdirectory, wants the checkers' library.
@@ -20,9 +20,15 @@ option(ORDEAL_TIDY "Run clang-tidy with the compiler" OFF)
 set(ORDEAL_BENCH "" CACHE STRING "The benchmark to build: put, sim, checkers, harness")
 set(ORDEAL_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize takes them")
 
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Ordeal needs g++ 16 or later, but ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. See docs/install.md.")
+endif()
+
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are none, and a scanned source cannot be part of a unity file.
 
 if(embedded AND NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
@@ -38,7 +44,7 @@ include(cmake/precompile.cmake)
 find_package(Threads REQUIRED)
 find_package(fmt REQUIRED CONFIG)
 find_package(ZLIB REQUIRED)
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
+find_package(Boost 1.81 REQUIRED CONFIG COMPONENTS json)
 if(NOT ORDEAL_ONLY_CHECKERS)
   find_package(spdlog REQUIRED CONFIG)
   find_package(CURL REQUIRED)

@@ -6,25 +6,24 @@ channels:
   - nodefaults
 dependencies:
   - binutils
-  - gcc=14
-  - gxx=14
+  - gcc=16
+  - gxx=16
   - sysroot_linux-64=2.28
-  - cmake>=3.25,<4
+  - cmake=4.4
   - ninja
-  - libboost-devel=1.84
-  - rocksdb=9.10.0=*_default # the other build replaces malloc
+  - libboost-devel=1.91
+  - rocksdb=11.8.1=*_default # the other build replaces malloc
   - libcurl
   - yaml-cpp=0.8
-  - fmt=10.2
-  - spdlog=1.13
-  - prometheus-cpp=1.2
-  - cli11=2.4
+  - fmt=12.1 # the latest that spdlog takes
+  - spdlog=1.17
+  - prometheus-cpp=1.3
+  - cli11=2.7
   - zlib
   - libsodium
   - libarchive=*=lgpl_* # the other build links to LZO, which is under the GPL
-  - gtest=1.14
-  - gmock=1.14
+  - gtest=1.18
   # For ./package
   - help2man
   - patchelf
-  - python=3.12
+  - python=3.15

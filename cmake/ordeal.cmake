@@ -27,9 +27,10 @@ function(ordeal_library name)
   endif()
   add_library(ordeal::${name} ALIAS ${target})
   target_sources(${target} ${scope} FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES ${ARG_HEADERS})
-  target_compile_features(${target} ${scope} cxx_std_20)
   target_link_libraries(${target} ${scope} ${ARG_DEPS})
 endfunction()
+
+set(ORDEAL_RUNTIME_FOLDER lib/ordeal/runtime) # See package.cmake.
 
 # ordeal_program(ordeal-node SOURCES main.cc DEPS ordeal::host): an installed program.
 function(ordeal_program name)
@@ -40,6 +41,9 @@ function(ordeal_program name)
   ordeal_compile_options(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   if(NOT name MATCHES "^bench-")
+    if(NOT name STREQUAL ordeal-supervisor) # It is static.
+      set_target_properties(${name} PROPERTIES INSTALL_RPATH $ORIGIN/../${ORDEAL_RUNTIME_FOLDER})
+    endif()
     install(TARGETS ${name} RUNTIME DESTINATION bin COMPONENT ordeal)
   endif()
 endfunction()
@@ -167,10 +171,8 @@ function(ordeal_compile_options target)
   # ccache gives the compiler paths that start at the build folder, which is build/PRESET.
   target_compile_options(${target} PRIVATE -fmacro-prefix-map=../../=)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # g++ 12 takes the alternatives of a std::variant that are not held for uninitialised reads.
+    # g++ takes the alternatives of a std::variant that are not held for uninitialised reads.
     target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
-    # At -O3 it also sees overlapping copies in `"a" + std::string(...)`.
-    target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-Wno-restrict>)
   endif()
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND folder MATCHES "^(node/(host/duties|kv|raft)|controller/(run|sim))$")
@@ -206,6 +208,6 @@ function(ordeal_compile_options target)
     target_link_options(${target} PRIVATE -fsanitize=${ORDEAL_SANITIZE})
   endif()
   if(ORDEAL_TIDY)
-    set_target_properties(${target} PROPERTIES CXX_CLANG_TIDY clang-tidy-14)
+    set_target_properties(${target} PROPERTIES CXX_CLANG_TIDY clang-tidy-22)
   endif()
 endfunction()

@@ -30,6 +30,14 @@ install(FILES cmake/package/completion.zsh RENAME _ordeal
 install(FILES cmake/package/completion.fish RENAME ordeal.fish
         DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d COMPONENT ordeal)
 
+# Debian's C++ library is older than the compiler, so the package brings the compiler's. It has a folder of its own, because
+# lib/ordeal is on the library path of nodes in pods.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE cxx_library
+                OUTPUT_STRIP_TRAILING_WHITESPACE)
+cmake_path(ABSOLUTE_PATH cxx_library)
+file(REAL_PATH ${cxx_library} cxx_library)
+install(FILES ${cxx_library} RENAME libstdc++.so.6 DESTINATION ${ORDEAL_RUNTIME_FOLDER} COMPONENT ordeal EXCLUDE_FROM_ALL OPTIONAL)
+
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_VENDOR Ordeal)
 set(CPACK_PACKAGE_CONTACT "Ordeal maintainers <ordeal@example.org>")
@@ -81,7 +89,7 @@ set(CPACK_DEBIAN_LIBORDEAL-CHECKERS-DEV_PACKAGE_RECOMMENDS "libboost-json${Boost
 set(CPACK_DEBIAN_ENABLE_COMPONENT_DEPENDS ON)
 set(CPACK_COMPONENT_LIBORDEAL-CHECKERS-DEV_DEPENDS libordeal-checkers1)
 debian_package(libordeal-checkers-dev libdevel "checks recorded histories of replicated systems (development files)
-Headers, the static library for C++20, and what CMake and pkg-config need to
+Headers, the static library for C++, and what CMake and pkg-config need to
 find the checkers of Ordeal. The C++ library also needs the development files
 of fmt, Boost.JSON and zlib.")
 

@@ -1,22 +1,23 @@
 # Sourced by ./run, ./test and ./package: installs the Debian packages that are missing, by name, and says so. Works as root and as
-# an ordinary user with sudo; installs nothing, and needs no right, when everything is there. Where apt cannot supply the compiler
-# and the libraries, they come from conda-forge. With neither, it only lists them.
+# an ordinary user with sudo; installs nothing, and needs no right, when everything is there. Debian's g++ and CMake are too old, so
+# they must be in PATH. Without them, or where apt cannot supply the libraries, all comes from conda-forge.
 #
 # A name that ends in `?` is installed only if the system offers it. `boost-json` stands for a version of at least 1.81.
 
 ORDEAL_BUILD_PACKAGES=(
-  g++ cmake ninja-build boost-json
+  libc6-dev ninja-build boost-json
   librocksdb-dev libcurl4-openssl-dev libyaml-cpp-dev libfmt-dev libspdlog-dev prometheus-cpp-dev libcli11-dev zlib1g-dev libsodium-dev
   libarchive-dev libbz2-dev liblzma-dev libzstd-dev nettle-dev # see cmake/libarchive.cmake
   libgtest-dev libgmock-dev # ./run configures the build that ./test uses too
 )
 ORDEAL_RUN_PACKAGES=(iproute2 iptables e2fsprogs)
 ORDEAL_PACKAGE_PACKAGES=(dpkg-dev file git help2man patchelf python3)
-ORDEAL_STYLE_PACKAGES=(clang clang-format clang-tidy clang-tools git python3 shellcheck flake8 mypy eslint node-typescript)
+ORDEAL_STYLE_PACKAGES=(clang-22 clang-format clang-tidy-22 clang-tools-22 git python3 shellcheck flake8 mypy eslint node-typescript)
 ORDEAL_TEST_PACKAGES=(ccache 'mold?' 'zsh?' 'fish?' curl procps python3 pkgconf git)
 ORDEAL_SITE_PACKAGES=(mkdocs mkdocs-material)
 ORDEAL_BENCH_PACKAGES=(libgrpc++-dev protobuf-compiler protobuf-compiler-grpc libprotobuf-dev)
-ORDEAL_SANITIZER_PACKAGES=(clang libclang-rt-dev)
+ORDEAL_SANITIZER_PACKAGES=(clang-22 libclang-rt-22-dev)
+ORDEAL_ARM64_PACKAGES=(clang-22 'binutils-aarch64-linux-gnu?' qemu-user)
 # The systems of other makers in systems/. Installed without starting what they would run by themselves.
 ORDEAL_SYSTEM_PACKAGES=(etcd-server redis-server redis-sentinel postgresql patroni python3-etcd python3-psycopg2 zookeeper python3-kazoo
   mariadb-server galera-4 rsync python3-pymysql rabbitmq-server python3-amqp nats-server openvswitch-switch)
@@ -178,7 +179,19 @@ ordeal_can_use_apt() { ordeal_has_apt && { [ "$(id -u)" -eq 0 ] || command -v su
 
 ordeal_is_conda_build() { grep -qs '^CMAKE_CXX_COMPILER:.*/build/conda/bin/' "$1/CMakeCache.txt"; }
 
-ordeal_install_build_packages() { ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_check_boost; }
+# ordeal_is_at_least VERSION COMMAND...: whether the first number that the command prints is this version or a later one.
+ordeal_is_at_least() {
+  local found
+  found=$("${@:2}" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | sed -n 1p) || true
+  [[ $found && $(printf '%s\n' "$1" "$found" | sort -V | sed -n 1p) == "$1" ]]
+}
+
+ordeal_has_tools() { ordeal_is_at_least 16 "${CXX:-c++}" -dumpversion && ordeal_is_at_least 4.4 cmake --version; }
+
+ordeal_install_build_packages() {
+  ordeal_has_tools || { ordeal_say "this build needs g++ 16 and CMake 4.4, or later versions, in PATH" && return 1; }
+  ordeal_install "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_check_boost
+}
 
 # ordeal_install_for_build [PACKAGE...]: the compiler and the libraries of build/dev. A build keeps the compiler that it began with.
 # The further packages are installed if this user may: the simulator needs none, and a command that needs one says so.
@@ -188,10 +201,10 @@ ordeal_install_for_build() {
     source=conda
   elif [ -e build/dev/build.ninja ] || ! ordeal_conda_program >/dev/null; then
     if ! ordeal_install_build_packages; then
-      ordeal_say "to build without root or on another Linux, install micromamba and delete build/dev. See docs/install.md"
+      ordeal_say "to build with neither root nor a compiler, or on another Linux, install micromamba and delete build/dev. See docs/install.md"
       return 1
     fi
-  elif ! { ordeal_can_use_apt "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_install_build_packages; }; then
+  elif ! { ordeal_has_tools && ordeal_can_use_apt "${ORDEAL_BUILD_PACKAGES[@]}" && ordeal_install_build_packages; }; then
     rm -f build/dev/CMakeCache.txt # of an attempt that failed to configure
     source=conda
   fi
@@ -209,8 +222,8 @@ ordeal_configure() {
   local options=() settings stamp=build/$1/settings.txt
   # Fifty test programs are linked in a part of the time.
   if [[ $1 != release && ${CXX:-} != */build/conda/* ]] && command -v mold >/dev/null; then options+=(-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=mold); fi
-  # CI uses g++ 12. A new warning of another compiler must not stop a user's build.
-  if [[ $("${CXX:-c++}" -dumpversion) != 12* ]]; then options+=(-DORDEAL_WERROR=OFF); fi
+  # CI uses g++ 16. A new warning of another compiler must not stop a user's build.
+  if [[ $("${CXX:-c++}" -dumpversion) != 16* ]]; then options+=(-DORDEAL_WERROR=OFF); fi
   settings="$PWD ${options[*]} $(cksum <CMakePresets.json)"
   # A newer cache means that somebody has run CMake with other settings.
   if [[ -e build/$1/build.ninja && -e build/$1/CMakeCache.txt && $stamp -nt build/$1/CMakeCache.txt && $(<"$stamp") == "$settings" ]]; then

@@ -3,13 +3,17 @@
 #   docker build --file docker/Dockerfile --tag ordeal .
 #   docker run --rm --privileged --user root ordeal   # the default campaign, which makes namespaces
 #   docker run --rm ordeal sim
-FROM debian:12 AS build
+FROM gcc:16-trixie AS build
+COPY --from=mambaorg/micromamba /bin/micromamba /usr/local/bin/
+RUN micromamba create --yes --prefix /opt/cmake --channel conda-forge cmake=4.4 \
+  && ln -s /opt/cmake/bin/cmake /opt/cmake/bin/cpack /usr/local/bin/
+ENV CC=gcc CXX=g++
 WORKDIR /source
 COPY . .
 RUN ./package debian
 
-FROM debian:12-slim
-# For an application's compose file. Debian 12 has only Compose 1, which cannot print JSON.
+FROM debian:13-slim
+# For an application's compose file.
 COPY --from=docker:cli /usr/local/bin/docker /usr/local/bin/
 COPY --from=docker:cli /usr/local/libexec/docker/cli-plugins /usr/local/libexec/docker/cli-plugins
 COPY --from=build /source/build/ordeal_*.deb /tmp/

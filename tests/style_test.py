@@ -13,7 +13,7 @@ import test_main
 
 SOURCE = Path(__file__).resolve().parents[1]
 PRESET = {"name": "tidy", "generator": "Ninja", "binaryDir": "${sourceDir}/build/tidy",
-          "cacheVariables": {"CMAKE_EXPORT_COMPILE_COMMANDS": "ON", "CMAKE_CXX_COMPILER": "clang++",
+          "cacheVariables": {"CMAKE_EXPORT_COMPILE_COMMANDS": "ON", "CMAKE_CXX_COMPILER": "clang++-22",
                              "CMAKE_CXX_COMPILER_FORCED": "ON"}}
 PROJECT = """cmake_minimum_required(VERSION 3.25)
 project(scratch CXX)

@@ -12,7 +12,8 @@ jobs:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
-    container: debian:12
+    container: gcc:16-trixie
+    env: {CC: gcc, CXX: g++}
     steps:
       # Without Git, the checkout has no history, and the packages would not name their commit.
       - run: |
@@ -22,6 +23,9 @@ jobs:
         with: {fetch-depth: 20}
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
+      - run: |
+          micromamba create --yes --prefix /opt/cmake --channel conda-forge cmake=4.4
+          ln -s /opt/cmake/bin/cmake /opt/cmake/bin/cpack /usr/local/bin/
       - run: .ci/release packages "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v7
         with: {name: "packages-${{ matrix.runner }}", path: build/dist}

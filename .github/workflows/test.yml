@@ -18,7 +18,10 @@ jobs:
     steps:
       # Without Git, the checkout is only an archive, and the build would not name its commit.
       - run: |
-          apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+          apt-get update && apt-get install --yes --no-install-recommends bzip2 ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v7
+      # It supplies the compiler, because Debian's is too old.
+      - uses: mamba-org/setup-micromamba@v3
+        with: {init-shell: none}
       - run: ./test

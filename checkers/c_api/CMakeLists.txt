@@ -12,6 +12,10 @@ target_include_directories(ordeal_checkers_c PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(ordeal_checkers_c PRIVATE ordeal::checker_driver ordeal::formats fmt::fmt)
 ordeal_compile_options(ordeal_checkers_c)
 target_link_options(ordeal_checkers_c PRIVATE LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/ordeal_checkers.map)
+# The program that loads it may have an older C++ library. The version script hides this copy.
+if(NOT ORDEAL_SANITIZE)
+  target_link_options(ordeal_checkers_c PRIVATE -static-libstdc++)
+endif()
 set_target_properties(ordeal_checkers_c PROPERTIES
   OUTPUT_NAME ordeal-checkers VERSION ${MAJOR}.${MINOR} SOVERSION ${MAJOR} CXX_VISIBILITY_PRESET hidden
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/ordeal_checkers.map VERIFY_INTERFACE_HEADER_SETS ON)

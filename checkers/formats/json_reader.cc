@@ -15,7 +15,7 @@ namespace ordeal {
 namespace {
 
 namespace json = boost::json;
-using ErrorCodeRef = json::error_code&;
+using ErrorCodeRef = boost::system::error_code&;
 
 /// Receives the parser's events and builds the Value. Any event may refuse with a message of its own.
 class Builder {
@@ -151,7 +151,7 @@ Result<JsonDocument> read_json(std::string_view text) {
   json::parse_options options;
   options.max_depth = kJsonDepthMax;
   json::basic_parser<Builder> parser(options);
-  json::error_code error;
+  boost::system::error_code error;
   std::size_t used = parser.write_some(false, text.data(), text.size(), error);
   while (!error && used < text.size() &&
          std::string_view(" \t\r\n").find(text[used]) != std::string_view::npos)

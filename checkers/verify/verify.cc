@@ -96,7 +96,8 @@ std::int64_t read_history(std::istream& file, Operations& operations) {
 
 Steps of_register(const Operation& o) {
   if (o.f == "write") return {{"write", "", o.argument}};
-  if (o.f == "read") return o.ok ? Steps{{"is", "", o.answer}} : Steps{};
+  if (o.f == "read" && !o.ok) return {};
+  if (o.f == "read") return {{"is", "", o.answer}};
   if (o.f != "cas") o.refuse();
   const json::value &expected = o.argument.at(0), &given = o.argument.at(1);
   if (!o.failed && expected == given) return {{"is", "", given}};
@@ -105,7 +106,8 @@ Steps of_register(const Operation& o) {
   if (member(o.completion, "error") != "mismatch") return {};
   if (!o.completion.contains("seen")) return {{"is not", "", expected}};
   const json::value seen = member(o.completion, "seen");
-  return seen == expected ? Steps{{"is impossible", "", nullptr}} : Steps{{"is", "", seen}};
+  if (seen == expected) return {{"is impossible", "", nullptr}};
+  return {{"is", "", seen}};
 }
 
 Steps of_mutex(const Operation& o) {
@@ -137,7 +139,8 @@ Steps of_owned_mutex(const Operation& o) {
 template <bool kLists>
 Steps of_append(const Operation& o) {
   if (o.f == "append" && kLists) return {{"append", "", o.argument}};
-  if (o.f == "append") return o.argument == "" ? Steps{} : Steps{{"join", "", o.argument}};
+  if (o.f == "append" && o.argument == "") return {};
+  if (o.f == "append") return {{"join", "", o.argument}};
   const bool reads = o.f == "read" || o.f == "get";
   if (!reads && o.f != "write" && o.f != "put") o.refuse();
   if (reads && !o.ok) return {};
@@ -173,7 +176,8 @@ Steps of_set(const Operation& o) {
 }
 
 Steps of_counter(const Operation& o) {
-  if (o.f == "read") return o.ok ? Steps{{"is", "", o.answer}} : Steps{};
+  if (o.f == "read" && !o.ok) return {};
+  if (o.f == "read") return {{"is", "", o.answer}};
   const std::int64_t by = o.argument.is_null() && o.f != "add" ? 1 : o.argument.as_int64();
   // Of the least number there is none with the other sign.
   if ((o.f != "add" && o.f != "increment" && o.f != "decrement") || by < -kNever) o.refuse();

@@ -217,7 +217,7 @@ Bytes encode_transaction(const kv::Command& command, std::optional<Duration> tim
 KvAnswer decode_answer(const std::vector<kv::Step>& steps, int status, std::string_view body) {
   std::array<unsigned char, 2048> space;  // NOLINT: filled by the parser before it is read
   json::monotonic_resource memory(space.data(), space.size());
-  json::error_code error;
+  boost::system::error_code error;
   const json::value value = json::parse(json::string_view(body.data(), body.size()), error, &memory);
   if (error) return malformed(fmt::format("status {} and no JSON", status));
   const json::object* object = value.if_object();

@@ -6,7 +6,6 @@ if(NOT ORDEAL_SANITIZE)
   add_library(ordeal-shim SHARED library.cc clock_hooks.cc disk_hooks.cc restart_hooks.cc library.h)
   ordeal_compile_options(ordeal-shim)
   target_include_directories(ordeal-shim PRIVATE ${PROJECT_SOURCE_DIR})
-  target_compile_features(ordeal-shim PRIVATE cxx_std_20)
   target_compile_options(ordeal-shim PRIVATE -fno-exceptions -fno-rtti -fno-threadsafe-statics -U_FORTIFY_SOURCE)
   # Not linked against this machine's C library, so its symbols have no versions and bind to the program's own, be that an
   # older glibc or musl. Before 2.34 glibc has dlsym in libdl; a newer image may lack that file. As an auxiliary

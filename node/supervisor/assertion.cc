@@ -13,14 +13,14 @@ constexpr std::size_t kAssertionDetailsMax = 1500;
 boost::json::value parse_leniently(const std::string& text) {
   boost::json::parse_options options;
   options.allow_invalid_utf8 = true;
-  boost::json::error_code error;  // Ignored: the value is then null.
+  boost::system::error_code error;  // Ignored: the value is then null.
   return boost::json::parse(text, error, {}, options);
 }
 
-const boost::json::value& member_at(const boost::json::value& line, const std::string& path) {
+const boost::json::value& member_at(const boost::json::value& line, std::string_view path) {
   static const boost::json::value missing;
-  boost::json::error_code ignored;  // Ignored: nothing is found.
-  const boost::json::value* found = line.find_pointer("/antithesis_assert/" + path, ignored);
+  boost::system::error_code ignored;  // Ignored: nothing is found.
+  const boost::json::value* found = line.find_pointer("/antithesis_assert/" + std::string(path), ignored);
   return found == nullptr ? missing : *found;
 }
 

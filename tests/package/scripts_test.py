@@ -19,6 +19,7 @@ echo "$call" >>"$CALLS"
 %s
 case $call in *"${FAIL:-nothing}"*) exit 1 ;; esac
 """
+CMAKE = '[ "$1" != --version ] || { echo "cmake version ${CMAKE:-4.4.4}" && exit; }'
 CTEST = """case " $* " in
   *" -N "*) echo '  Test  #1: raft_test' ;;
   *) echo "divisor ${ORDEAL_FUZZ_DIVISOR:-none}: $*" >>"$CALLS.sizes"
@@ -47,15 +48,16 @@ class Checkout(unittest.TestCase):
                      "tests/support/skipped.awk"]:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(SOURCE / name, self.root / name)
-        for name in ["tools/cmake", "tools/ninja", "tools/apt-get", "tools/apt-cache", "tools/renice",
+        for name in ["tools/ninja", "tools/apt-get", "tools/apt-cache", "tools/renice",
                      "tools/python3", "build/dev/bin/ordeal", "bench/run",
                      "tests/style", "tests/style_test.py", "tests/package/use_archive",
                      "tests/docker/engine", "tests/k8s/campaigns",
                      "tests/controller/sim/same_everywhere", "tests/controller/systems/all",
                      "tests/controller/systems/findings.py", "tests/mutants/run", "tests/arm64/run"]:
             self.stand_in(name)
+        self.stand_in("tools/cmake", CMAKE)
         self.stand_in("tools/ctest", CTEST)
-        self.stand_in("tools/c++", "echo 12")
+        self.stand_in("tools/c++", "echo ${GCC:-16}")
         self.stand_in("tools/dpkg-query", "echo installed")
         with open(self.root / "cmake/packages.sh", "a") as packages:
             packages.write('ordeal_boost_minor() { echo "${BOOST-81}"; }\n')
@@ -168,7 +170,8 @@ class TestScript(Checkout):
         self.assertEqual(edited.read_text().split(), [])
 
     def test_cmake_configures_again_only_for_other_settings(self):
-        self.stand_in("tools/cmake", "touch -d 2000-01-01 build/dev/build.ninja build/dev/CMakeCache.txt")
+        self.stand_in("tools/cmake", CMAKE + "; touch -d 2000-01-01 build/dev/build.ninja "
+                                             "build/dev/CMakeCache.txt")
         for before, configures in [(":", True), (":", False), ("echo >>CMakePresets.json", True),
                                    ("touch build/dev/CMakeCache.txt", True)]:
             self.shell(f"{before}; ./test unit raft_test")
@@ -228,7 +231,8 @@ class Toolchain(Checkout):
         self.stand_in("tools/dpkg-query")
         self.stand_in("tools/sudo", "exit 1")
         for before, variables in [("ordeal_has_apt() { false; }", {}), ("", {"USER_ID": "1000"}),
-                                  ("", {"FAIL": "librocksdb-dev"}), ("", {"BOOST": "74"})]:
+                                  ("", {"FAIL": "librocksdb-dev"}), ("", {"BOOST": "74"}),
+                                  ("", {"GCC": "14"}), ("", {"CMAKE": "3.31.6"})]:
             with self.subTest((before, variables)):
                 shutil.rmtree(self.root / "build/conda", ignore_errors=True)
                 self.assertIn("/build/conda/bin/g++", self.compiler(before, **variables))
@@ -265,6 +269,7 @@ class Toolchain(Checkout):
         self.stand_in("tools/dpkg-query")
         shown = self.compiler("ordeal_conda_program() { false; }", 1, FAIL="apt-get")
         self.assertIn("install micromamba", shown)
+        self.assertIn("needs g++ 16", self.compiler("ordeal_conda_program() { false; }", 1, GCC="12"))
 
 
 class Release(Checkout):

@@ -44,7 +44,7 @@ needs_of() {
     style) needs "${ORDEAL_STYLE_PACKAGES[@]}" ;;
     bench) needs "${ORDEAL_BENCH_PACKAGES[@]}" ;;
     asan | asan-core | tsan | fuzz) needs "${ORDEAL_SANITIZER_PACKAGES[@]}" ;;
-    arm64) needs 'g++-aarch64-linux-gnu?' qemu-user ;;
+    arm64) needs "${ORDEAL_ARM64_PACKAGES[@]}" ;;
     bare-root) needs debootstrap ;;
   esac
 }

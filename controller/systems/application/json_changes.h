@@ -11,7 +11,7 @@
 namespace ordeal::env {
 
 [[nodiscard]] inline boost::json::value* part_to_change(boost::json::value& root, std::string_view pointer) {
-  boost::json::error_code missing;
+  boost::system::error_code missing;
   return root.find_pointer({pointer.data(), pointer.size()}, missing);
 }
 

@@ -1,5 +1,5 @@
 # A project of its own: it finds the installed checkers, in C++ and in C.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(checkers_library_example LANGUAGES C CXX)
 
 find_package(ordeal-checkers 0.1 CONFIG REQUIRED)

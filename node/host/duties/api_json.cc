@@ -5,6 +5,7 @@
 #include "node/kv/codec.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -31,7 +32,7 @@ Status only_members(const json::object& object, std::initializer_list<std::strin
 
 Result<json::value> parse_object(std::string_view body, std::initializer_list<std::string_view> allowed,
                                  const json::storage_ptr& memory = {}) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value value = json::parse(json::string_view(body.data(), body.size()), error, memory);
   if (error) return invalid_argument("the body is not valid JSON: " + error.message());
   if (!value.is_object()) return invalid_argument("the body is not a JSON object");

@@ -1,6 +1,7 @@
 #include "controller/systems/builtin/builtin_system.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

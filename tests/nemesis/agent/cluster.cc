@@ -4,6 +4,7 @@
 #include "nemesis/agent/proc.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 #include <boost/json/parse.hpp>

@@ -7,7 +7,7 @@ file(READ ${SOURCE_DIR}/nemesis/faults/traits.cc source)
 function(expect what header_text source_text error)
   file(WRITE ${WORK_DIR}/nemesis/faults/traits.h "${header_text}")
   file(WRITE ${WORK_DIR}/traits.cc "${source_text}")
-  execute_process(COMMAND ${COMPILER} -std=c++20 -w -fsyntax-only -I${WORK_DIR} ${WORK_DIR}/traits.cc
+  execute_process(COMMAND ${COMPILER} -std=c++23 -w -fsyntax-only -I${WORK_DIR} ${WORK_DIR}/traits.cc
                   RESULT_VARIABLE failed ERROR_VARIABLE output)
   if(error STREQUAL "")
     if(failed)

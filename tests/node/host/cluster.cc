@@ -25,7 +25,7 @@ tcp::endpoint endpoint(std::uint16_t port) {
 }
 
 std::optional<json::value> value_at(const std::string& body, const std::vector<std::string>& path) {
-  json::error_code error;
+  boost::system::error_code error;
   json::value value = json::parse(body, error);
   if (error) return std::nullopt;
   for (const std::string& name : path) {

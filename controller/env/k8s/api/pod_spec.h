@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 
 namespace ordeal::env {
 
@@ -14,7 +15,7 @@ inline constexpr const char* kStandInServices = "x-stand-ins";
 
 /// A container or a native sidecar of the pod. Null if it has none of this name.
 [[nodiscard]] inline const boost::json::value& find_container(const boost::json::value& pod,
-                                                              const std::string& name) {
+                                                              std::string_view name) {
   for (const char* list : {"/spec/containers", "/spec/initContainers"}) {
     for (const boost::json::value& container : os::list_at(pod, list)) {
       if (os::text_at(container, "/name") == name) return container;
