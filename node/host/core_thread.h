@@ -3,8 +3,8 @@
 // and the protocol's next wake lies ahead. A wake-up is paid once per batch, not per item.
 
 #include "node/host/duties/core.h"
+#include "os/steady_condition.h"
 
-#include <condition_variable>
 #include <functional>
 #include <mutex>
 #include <thread>
@@ -45,7 +45,7 @@ class CoreThread : public StorageSink {
   Callbacks callbacks_;
   std::thread thread_;
   std::mutex mutex_;
-  std::condition_variable wake_;
+  os::SteadyCondition wake_;
   Inbox inbox_;            // guarded by mutex_
   bool sleeping_ = false;  // guarded by mutex_
   bool stopping_ = false;  // guarded by mutex_; only becomes true

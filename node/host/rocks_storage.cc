@@ -3,6 +3,7 @@
 #include "node/host/duties/snapshot_stream.h"
 #include "node/host/overlay.h"
 #include "node/host/rocks_database.h"
+#include "os/steady_condition.h"
 
 #include <spdlog/spdlog.h>
 #include <sys/statvfs.h>
@@ -10,7 +11,6 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <map>
 #include <mutex>
 #include <thread>
@@ -359,7 +359,7 @@ class RocksStorage : public Storage {
 
   // Shared.
   std::mutex mutex_;
-  std::condition_variable wake_;
+  os::SteadyCondition wake_;
   std::vector<Job> pending_;  // guarded by mutex_
   bool stopping_ = false;     // guarded by mutex_; only becomes true
   std::atomic<bool> full_ = false;

@@ -2,6 +2,7 @@
 foreach(subject shim_subject shim_subject_static)
   add_executable(${subject} shim_subject.cc)
   target_link_libraries(${subject} PRIVATE Threads::Threads)
+  target_include_directories(${subject} PRIVATE ${PROJECT_SOURCE_DIR})
   ordeal_compile_options(${subject})
   set_target_properties(${subject} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 endforeach()

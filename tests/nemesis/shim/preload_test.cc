@@ -88,6 +88,17 @@ TEST_F(Preload, WallClockJumpsAndComesBackByItself) {
   EXPECT_GE(os::monotonic_now(), wanted.until);
 }
 
+TEST_F(Preload, ASteadyWaitEndsWhileTheWallClockGoesBack) {
+  WantedClocks wanted;
+  wanted.until = os::monotonic_now() + seconds(3600);
+  // Each jump falls into a wait, and would add an hour to one that goes by the wall clock.
+  for (int hours = 1; hours <= 5; ++hours) {
+    wanted.wall_jump = seconds(-3600 * hours);
+    record_->set_clocks(wanted, os::monotonic_now());
+    EXPECT_TRUE(comes([&](const Line& line) { return line.ahead() < wanted.wall_jump.ns() + 60 * kSecond; }));
+  }
+}
+
 TEST_F(Preload, AStandingClockHoldsUpWaitsButNotTheProgram) {
   next();
   WantedClocks wanted;

@@ -3,6 +3,9 @@
 //   steady_ns wall_ns wait_ns write_errno sync_ns sync_errno room
 //
 // With SIGNALS in its environment, a second thread reads the clock, and spends most of its time in a handler.
+// With WALL, it waits and sleeps until a time of the wall clock.
+
+#include "os/steady_condition.h"
 
 #include <fcntl.h>
 #include <sys/statvfs.h>
@@ -51,6 +54,14 @@ void read_clock_between_signals() {
   setitimer(ITIMER_REAL, &kSoon, nullptr);
 }
 
+void wait_by_wall_clock(std::unique_lock<std::mutex>& lock) {
+  const auto now = std::chrono::system_clock::now();
+  std::condition_variable().wait_until(lock, now + std::chrono::milliseconds(10), [] { return false; });
+  const long long end = ns(now.time_since_epoch() + std::chrono::milliseconds(20));
+  const timespec until{end / 1'000'000'000, end % 1'000'000'000};
+  while (clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &until, nullptr) == EINTR) continue;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -59,11 +70,15 @@ int main(int argc, char** argv) {
   const std::string folder = std::filesystem::path(argv[1]).parent_path();
   const int file = open(argv[1], O_CREAT | O_WRONLY | O_APPEND | O_CLOEXEC, 0600);
   std::mutex mutex;
-  std::condition_variable wake;
+  ordeal::os::SteadyCondition wake;
   for (;;) {
     const auto begin = Steady::now();
     std::unique_lock lock(mutex);
-    wake.wait_for(lock, std::chrono::milliseconds(20), [] { return false; });
+    if (std::getenv("WALL") != nullptr) {
+      wait_by_wall_clock(lock);
+    } else {
+      wake.wait_for(lock, std::chrono::milliseconds(20), [] { return false; });
+    }
     const auto waited = Steady::now() - begin;
     const int write_error = error_of(write(file, "x", 1) != 1);
     const auto before = Steady::now();
