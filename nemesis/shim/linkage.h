@@ -28,18 +28,20 @@ inline bool has_go_note(std::string_view notes) {
   return false;
 }
 
-/// Whether the program in this file asks the kernel by itself: it is static, or written in Go.
-inline bool bypasses_c_library(const std::string& path) {
+enum class Linkage { kOrdinary, kStatic, kGo };
+
+/// Of the program in this file. One that cannot be read counts as ordinary.
+inline Linkage linkage_of(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   Elf64_Ehdr header{};
   if (!file.read(reinterpret_cast<char*>(&header), sizeof header) ||
       std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0 || header.e_ident[EI_CLASS] != ELFCLASS64)
-    return false;
+    return Linkage::kOrdinary;
   std::vector<Elf64_Phdr> segments(header.e_phnum);
   file.seekg(static_cast<std::streamoff>(header.e_phoff));
   if (!file.read(reinterpret_cast<char*>(segments.data()),
                  static_cast<std::streamsize>(segments.size() * sizeof(Elf64_Phdr))))
-    return false;
+    return Linkage::kOrdinary;
   bool dynamic = false;
   for (const Elf64_Phdr& segment : segments) {
     if (segment.p_type == PT_INTERP) dynamic = true;
@@ -47,9 +49,14 @@ inline bool bypasses_c_library(const std::string& path) {
     std::string notes(segment.p_filesz, '\0');
     file.seekg(static_cast<std::streamoff>(segment.p_offset));
     if (file.read(notes.data(), static_cast<std::streamsize>(notes.size())) && has_go_note(notes))
-      return true;
+      return Linkage::kGo;
   }
-  return !dynamic;
+  return dynamic ? Linkage::kOrdinary : Linkage::kStatic;
+}
+
+/// Whether the program in this file asks the kernel by itself: it is static, or written in Go.
+inline bool bypasses_c_library(const std::string& path) {
+  return linkage_of(path) != Linkage::kOrdinary;
 }
 
 }  // namespace ordeal::shim

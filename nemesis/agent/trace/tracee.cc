@@ -18,6 +18,8 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <limits>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -50,6 +52,19 @@ bool has_ended(int status) {
 /// Of a stop that is the delivery of a signal: which. Else 0.
 int signal_of(int status) {
   return status >> 16 == 0 && WSTOPSIG(status) != kCallStop ? WSTOPSIG(status) : 0;
+}
+
+/// Requires, as `write_time` does: the thread stands still.
+std::optional<timespec> read_time(pid_t thread, std::uint64_t address) {
+  errno = 0;
+  const timespec time{call_ptrace(PTRACE_PEEKDATA, thread, address, 0),
+                      call_ptrace(PTRACE_PEEKDATA, thread, address + offsetof(timespec, tv_nsec), 0)};
+  return errno == 0 ? std::optional(time) : std::nullopt;
+}
+
+void write_time(pid_t thread, std::uint64_t address, const timespec& time) {
+  call_ptrace(PTRACE_POKEDATA, thread, address, time.tv_sec);
+  call_ptrace(PTRACE_POKEDATA, thread, address + offsetof(timespec, tv_nsec), time.tv_nsec);
 }
 
 /// The addresses at which a stopped thread continues after its signal handlers. The kernel has saved them on
@@ -154,9 +169,11 @@ void Tracee::let_go() {
     stopped.emplace(thread, 0);
   }
   held_.clear();
+  for (const auto& [thread, status] : stopped) restore_deadline(thread);
   for (const auto& [thread, status] : stopped)
     call_ptrace(PTRACE_DETACH, thread, 0, static_cast<std::uintptr_t>(status == 0 ? 0 : signal_of(status)));
   threads_.clear();
+  moved_.clear();
 }
 
 void Tracee::run(MonotonicTime end, const Judge& judge) {
@@ -181,9 +198,11 @@ void Tracee::handle(pid_t thread, int status, const Judge& judge) {
   if (has_ended(status)) {
     threads_.erase(thread);
     held_.erase(thread);
+    moved_.erase(thread);
     return;
   }
   threads_.insert(thread);
+  restore_deadline(thread);
   const int signal = WSTOPSIG(status);
   if (signal == kCallStop) {
     called(thread, judge);
@@ -204,12 +223,36 @@ void Tracee::called(pid_t thread, const Judge& judge) {
     std::copy(std::begin(info.entry.args), std::end(info.entry.args), call.arguments.begin());
     verdict = judge(call);
   }
+  if (verdict.deadline != 0) move_deadline(thread, verdict.deadline, verdict.earlier_by);
   if (verdict.delay > Duration()) {
     held_[thread] = {os::monotonic_now() + verdict.delay, verdict.error};
     return;
   }
   end_call(thread, verdict.error);
   call_ptrace(PTRACE_SYSCALL, thread, 0, 0);
+}
+
+void Tracee::move_deadline(pid_t thread, std::uint64_t address, Duration earlier_by) {
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  // Threads may share a deadline, which another has then moved already.
+  const auto shared =
+      std::ranges::find(moved_, address, [](const auto& entry) { return entry.second.address; });
+  const auto own = shared != moved_.end() ? shared->second.own : read_time(thread, address);
+  // The kernel refuses the first kinds, and the last stands for no limit.
+  if (!own || own->tv_sec < 0 || own->tv_nsec < 0 || own->tv_nsec >= kSecond ||
+      own->tv_sec > std::numeric_limits<std::uint32_t>::max())
+    return;
+  const std::int64_t due = std::max<std::int64_t>(own->tv_sec * kSecond + own->tv_nsec - earlier_by.ns(), 1);
+  moved_[thread] = {address, *own};
+  write_time(thread, address, {due / kSecond, due % kSecond});
+}
+
+void Tracee::restore_deadline(pid_t thread) {
+  const auto moved = moved_.extract(thread);
+  if (!moved) return;
+  const auto [address, own] = moved.mapped();
+  if (std::ranges::none_of(moved_, [&](const auto& entry) { return entry.second.address == address; }))
+    write_time(thread, address, own);
 }
 
 void Tracee::release_due(MonotonicTime now) {

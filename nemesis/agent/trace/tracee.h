@@ -10,6 +10,7 @@
 
 #include <array>
 #include <cstdint>
+#include <ctime>
 #include <functional>
 #include <map>
 #include <set>
@@ -27,6 +28,10 @@ struct SystemCall {
 struct CallVerdict {
   Duration delay;  ///< it waits for so long first
   int error = 0;   ///< it fails with this and does nothing; 0: it is let through
+  /// The address of a timespec that the kernel reads as earlier by `earlier_by`, or 0. The program has its
+  /// own value back after the call.
+  std::uint64_t deadline = 0;
+  Duration earlier_by{};
 };
 
 /// Whether CallVerdict::error has an effect on this architecture.
@@ -65,6 +70,11 @@ class Tracee {
     int error = 0;
   };
 
+  struct MovedDeadline {
+    std::uint64_t address = 0;
+    timespec own{};
+  };
+
   [[nodiscard]] Status seize_new_threads(bool& found);
   /// Stops all, and gives the wait status of each. False: some would not stop in time.
   bool stop_all(std::map<pid_t, int>& stopped);
@@ -72,10 +82,13 @@ class Tracee {
   void called(pid_t thread, const Judge& judge);
   void release_due(MonotonicTime now);
   void end_call(pid_t thread, int error);
+  void move_deadline(pid_t thread, std::uint64_t address, Duration earlier_by);
+  void restore_deadline(pid_t thread);
 
   pid_t process_;
   std::set<pid_t> threads_;
   std::map<pid_t, Held> held_;
+  std::map<pid_t, MovedDeadline> moved_;  ///< of the calls that are under way
 };
 
 }  // namespace ordeal::agent

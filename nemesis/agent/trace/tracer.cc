@@ -7,10 +7,12 @@
 #include "nemesis/agent/trace/vdso.h"
 #include "nemesis/agent/wait.h"
 #include "nemesis/shim/clocks.h"
+#include "nemesis/shim/linkage.h"
 #include "os/clocks.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/futex.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -62,6 +64,21 @@ CallKind kind_of_call(std::uint64_t number) {
   }
 }
 
+/// The address of the time of the wall clock until which the call waits, or 0.
+std::uint64_t wall_deadline_of(const SystemCall& call) {
+  const auto& arguments = call.arguments;
+  if (call.number == SYS_clock_nanosleep)
+    return arguments[0] == CLOCK_REALTIME && (arguments[1] & TIMER_ABSTIME) != 0 ? arguments[2] : 0;
+  if (call.number == SYS_mq_timedsend || call.number == SYS_mq_timedreceive) return arguments[4];
+  if (call.number != SYS_futex) return 0;
+  const auto operation = static_cast<int>(arguments[1]);
+  const int command = operation & FUTEX_CMD_MASK;
+  // A plain wait takes a length of time, whichever clock it names.
+  const bool is_wall =
+      command == FUTEX_LOCK_PI || ((operation & FUTEX_CLOCK_REALTIME) != 0 && command != FUTEX_WAIT);
+  return is_wall ? arguments[3] : 0;
+}
+
 void count_one(std::atomic<std::uint64_t>& counter) {
   counter.fetch_add(1, std::memory_order_relaxed);
 }
@@ -71,6 +88,7 @@ class Tracer {
   Tracer(pid_t process, ShimRecord record)
       : process_(process),
         agent_(getppid()),
+        is_go_(shim::linkage_of(fmt::format("/proc/{}/exe", process)) == shim::Linkage::kGo),
         record_(std::move(record)),
         program_(process),
         rng_(static_cast<std::uint64_t>(os::monotonic_now().ns())) {}
@@ -109,8 +127,9 @@ class Tracer {
         shim::read_part(record_.look(), &shim::Record::clocks, clocks) && clocks.until > now.ns();
     clocks_ = clocks_struck ? std::optional(clocks) : std::nullopt;
 
-    // A clock that has been looked at needs no more tracing, which slows the program down.
-    const bool traces = disk_ || (clocks_ && !clock_seen_);
+    // Tracing slows the program down. Go never waits until a time of the wall clock, so there it ends as soon
+    // as the clock has been looked at.
+    const bool traces = disk_ || (clocks_ && !(is_go_ && clock_seen_));
     if (traces && !program_.is_held()) {
       if (Status seized = program_.seize(); !seized) return seized;
     }
@@ -163,6 +182,7 @@ class Tracer {
       see_clock(call);
       return {};
     }
+    if (error_ != 0 && wall_deadline_of(call) != 0) return {{}, 0, wall_deadline_of(call), Duration(error_)};
     if (kind == CallKind::kOther || !disk_) return {};
     const bool matters = (kind == CallKind::kSync && (disk_->sync_delay > 0 || disk_->sync_fails != 0)) ||
                          (kind == CallKind::kWrite && disk_->full != 0) ||
@@ -213,6 +233,7 @@ class Tracer {
 
   pid_t process_;
   pid_t agent_;
+  bool is_go_;
   ShimRecord record_;
   Tracee program_;
   Rng rng_;

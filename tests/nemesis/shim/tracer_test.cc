@@ -88,6 +88,18 @@ TEST_F(TracerTest, WallClockJumpsByWhatWasAskedAndBack) {
   }
 }
 
+TEST_F(TracerTest, WaitsForATimeOfTheWallClockGoByTheFalseOne) {
+  Subject waiter{"WALL=1", "shim_subject_static", folder_.path() + "/other"};
+  waiter.next();
+  jump(seconds(20), seconds(600));
+  ASSERT_TRUE(tracer_.start({waiter.pid(), read_stat(waiter.pid())->start_ticks}, path_).ok());
+  ASSERT_TRUE(waiter.comes([](const Line& line) { return line.ahead() > 19 * kSecond; }));
+  // By the true clock, each wait would be longer by the whole jump.
+  for (int i = 0; i < 10; ++i) ASSERT_LT(waiter.next().waited, 20 * kSecond);
+  kill(waiter.pid(), SIGKILL);
+  record_->set_clocks({}, os::monotonic_now());
+}
+
 TEST_F(TracerTest, ThreadSurvivesThatASignalTookOutOfTheClock) {
   Subject busy{"SIGNALS=1", "shim_subject_static", folder_.path() + "/other"};
   busy.next();
