@@ -30,7 +30,18 @@ function(ordeal_library name)
   target_link_libraries(${target} ${scope} ${ARG_DEPS})
 endfunction()
 
-set(ORDEAL_RUNTIME_FOLDER lib/ordeal/runtime) # See package.cmake.
+# The compiler's C++ library may be newer than the system's, and in a folder that the loader of an image does not search.
+execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE ORDEAL_CXX_LIBRARY
+                OUTPUT_STRIP_TRAILING_WHITESPACE)
+cmake_path(ABSOLUTE_PATH ORDEAL_CXX_LIBRARY)
+file(REAL_PATH ${ORDEAL_CXX_LIBRARY} ORDEAL_CXX_LIBRARY)
+set(ORDEAL_RUNTIME_FOLDER lib/ordeal/runtime) # The Debian package has a copy there.
+
+# Not by INSTALL_RPATH, for which CMake reserves room with empty entries. The loader takes those for the working directory.
+function(ordeal_find_cxx_library program)
+  cmake_path(GET ORDEAL_CXX_LIBRARY PARENT_PATH folder)
+  target_link_options(${program} PRIVATE "LINKER:-rpath,$ORIGIN/../${ORDEAL_RUNTIME_FOLDER}:${folder}")
+endfunction()
 
 # ordeal_program(ordeal-node SOURCES main.cc DEPS ordeal::host): an installed program.
 function(ordeal_program name)
@@ -40,10 +51,10 @@ function(ordeal_program name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   ordeal_compile_options(${name})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+  if(NOT name STREQUAL ordeal-supervisor) # It is static.
+    ordeal_find_cxx_library(${name})
+  endif()
   if(NOT name MATCHES "^bench-")
-    if(NOT name STREQUAL ordeal-supervisor) # It is static.
-      set_target_properties(${name} PROPERTIES INSTALL_RPATH $ORIGIN/../${ORDEAL_RUNTIME_FOLDER})
-    endif()
     install(TARGETS ${name} RUNTIME DESTINATION bin COMPONENT ordeal)
   endif()
 endfunction()
@@ -75,6 +86,7 @@ function(ordeal_test_program program plain main)
   target_link_libraries(${program} PRIVATE ${main} ordeal::test_paths fmt::fmt GTest::gmock GTest::gtest ${ORDEAL_C_LIBRARIES})
   target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR})
   ordeal_compile_options(${program})
+  ordeal_find_cxx_library(${program})
   set_property(GLOBAL APPEND PROPERTY ORDEAL_TARGETS ${program})
   if(NOT plain)
     # Optimising a test's assertions takes longer than running them. The libraries under test stay optimised.

@@ -32,11 +32,7 @@ install(FILES cmake/package/completion.fish RENAME ordeal.fish
 
 # Debian's C++ library is older than the compiler, so the package brings the compiler's. It has a folder of its own, because
 # lib/ordeal is on the library path of nodes in pods.
-execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE cxx_library
-                OUTPUT_STRIP_TRAILING_WHITESPACE)
-cmake_path(ABSOLUTE_PATH cxx_library)
-file(REAL_PATH ${cxx_library} cxx_library)
-install(FILES ${cxx_library} RENAME libstdc++.so.6 DESTINATION ${ORDEAL_RUNTIME_FOLDER} COMPONENT ordeal EXCLUDE_FROM_ALL OPTIONAL)
+install(FILES ${ORDEAL_CXX_LIBRARY} RENAME libstdc++.so.6 DESTINATION ${ORDEAL_RUNTIME_FOLDER} COMPONENT ordeal EXCLUDE_FROM_ALL OPTIONAL)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_VENDOR Ordeal)
