@@ -185,6 +185,9 @@ function(ordeal_compile_options target)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # g++ takes the alternatives of a std::variant that are not held for uninitialised reads.
     target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
+  else()
+    # clang blames the caller for the std::aligned_storage in the templates of Boost.Beast 1.81.
+    target_compile_options(${target} PRIVATE -Wno-deprecated-declarations)
   endif()
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND folder MATCHES "^(node/(host/duties|kv|raft)|controller/(run|sim))$")

@@ -23,6 +23,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr const char* kLoaderCache = "/etc/ld.so.cache";
 constexpr std::array kFilterTools = {"iptables",  "iptables-save",  "iptables-restore",
                                      "ip6tables", "ip6tables-save", "ip6tables-restore"};
 
@@ -119,6 +120,8 @@ Result<Packed> pack_programs(const ImageContent& content) {
   if (done.ok()) done = pack_packet_filter(packed);
   if (done.ok()) done = pack_others(packed, content.others);
   if (!done.ok()) return done.error();
+  // The loader finds a library outside its default folders only through its cache.
+  if (fs::exists(kLoaderCache)) packed.files.emplace(kLoaderCache, kLoaderCache);
   return packed;
 }
 

@@ -44,6 +44,8 @@ def fill(root: Path, paths: list[str]) -> None:
         programs += [f"/{file.relative_to(root)}" for file in inside.rglob("*")
                      if file.suffix == ".so" or file.parent.name == "bin"]
     needs = subprocess.run(["ldd", *programs], capture_output=True, text=True).stdout
+    # The loader finds a library outside its default folders only through its cache.
+    copy("/etc/ld.so.cache", root, "/etc/ld.so.cache")
     for library in set(re.findall(r"(/[^ :\n]+) \(", needs)):
         copy(library, root, library)
 
