@@ -96,6 +96,11 @@ class TestScript(Checkout):
         self.shell("./test unit")
         self.assertRegex(sizes.read_text(), r"divisor none: .*\^unit")
 
+    def test_no_part_starts_when_the_time_is_up(self):
+        shown = self.shell("ORDEAL_LAST_START=1 ./test k8s", 77)
+        self.assertIn("the part k8s, because the time is up", shown.split("=== skipped\n")[1])
+        self.assertNotIn("campaigns build/dev/bin", self.calls)
+
     def test_a_part_in_the_background_shows_its_output_and_its_skips(self):
         self.stand_in("tests/style", "echo 'skipped: no repository'")
         shown, summary = self.shell("./test k8s style").split("=== skipped\n")
