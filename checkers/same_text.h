@@ -16,11 +16,12 @@ template <class Word>
   return word;
 }
 
-/// Whether the first and the last word are equal. Requires: both have `size` bytes, and at least one word.
+/// Whether the first and the last word are equal. Requires: both have the same size, of at least one word.
 template <class Word>
-[[nodiscard]] inline bool same_ends(const char* a, const char* b, std::size_t size) {
-  const std::size_t last = size - sizeof(Word);
-  return load_word<Word>(a) == load_word<Word>(b) && load_word<Word>(a + last) == load_word<Word>(b + last);
+[[nodiscard]] inline bool same_ends(std::string_view a, std::string_view b) {
+  const std::size_t last = b.size() - sizeof(Word);
+  return load_word<Word>(&a[0]) == load_word<Word>(&b[0]) &&
+         load_word<Word>(&a[last]) == load_word<Word>(&b[last]);
 }
 
 /// The same as `a == b`.
@@ -28,9 +29,9 @@ template <class Word>
   const std::size_t size = b.size();
   if (a.size() != size) return false;
   if (size > 16) return a == b;
-  if (size >= 8) return same_ends<std::uint64_t>(a.data(), b.data(), size);
-  if (size >= 4) return same_ends<std::uint32_t>(a.data(), b.data(), size);
-  if (size >= 2) return same_ends<std::uint16_t>(a.data(), b.data(), size);
+  if (size >= 8) return same_ends<std::uint64_t>(a, b);
+  if (size >= 4) return same_ends<std::uint32_t>(a, b);
+  if (size >= 2) return same_ends<std::uint16_t>(a, b);
   return size == 0 || a[0] == b[0];
 }
 

@@ -73,7 +73,7 @@ class ReplyClaims {
   void check_marker(KeyId key, Revision revision) {
     const Change* latest = log_.latest(key, state_of(key));
     const Revision changed_at = latest == nullptr ? 0 : latest->entry.revision;
-    if (changed_at > revision) problem_ = "missed " + bucket_.change_text(latest->entry);
+    if (latest != nullptr && changed_at > revision) problem_ = "missed " + bucket_.change_text(latest->entry);
     if (changed_at < revision) problem_ = "showed a delete of a later revision";
   }
 

@@ -101,7 +101,7 @@ bool MemberChanges::take(const EnvironmentResult& result, MonotonicTime now) {
     std::vector<NodeId> view;
     for (const std::string& name : detail_texts(result.measured, "members"))
       view.push_back(parse_node_name(name));
-    take_view(std::move(view), now);
+    take_view(view, now);
   } else if (step.action == Action::kList) {
     task_->list_errors[step.node] = result.reason;
     views_.erase(step.node);
@@ -129,7 +129,7 @@ void MemberChanges::allow_start(NodeId node) {
   if (joiners_.at(node) == Joiner::kWiped) joiners_.at(node) = Joiner::kMayStart;
 }
 
-void MemberChanges::take_view(std::vector<NodeId> view, MonotonicTime now) {
+void MemberChanges::take_view(const std::vector<NodeId>& view, MonotonicTime now) {
   Task& task = *task_;
   const NodeId node = task.asked;
   task.list_errors.erase(node);

@@ -94,7 +94,7 @@ class MemberChanges {
   [[nodiscard]] std::optional<MemberStep> next_request(const IsStruck& is_struck);
   [[nodiscard]] std::optional<MemberStep> next_restart(const IsStruck& is_struck) const;
   [[nodiscard]] std::optional<MemberStep> next_command(const std::vector<NodeId>& view) const;
-  void take_view(std::vector<NodeId> view, MonotonicTime now);
+  void take_view(const std::vector<NodeId>& view, MonotonicTime now);
   void allow_start(NodeId node);
   void ask_next_node(MonotonicTime now);
   [[nodiscard]] std::string obstacle() const;

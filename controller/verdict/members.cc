@@ -2,6 +2,7 @@
 
 #include "checkers/detail_members.h"
 #include "checkers/simple/stall_times.h"
+#include "common/byte_text.h"
 #include "controller/run/member_changes.h"
 #include "controller/verdict/rounds.h"
 #include "controller/verdict/rules.h"

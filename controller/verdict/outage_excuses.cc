@@ -53,6 +53,7 @@ bool never_served_after_upgrade(const RoundFacts& facts, Duration from) {
              return false;
            std::set<NodeId> silent(fault.nodes.begin(), fault.nodes.end());
            std::set<NodeId> served_before;
+           // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): the loop is in a lambda, not in the condition.
            for (std::size_t i = 0; i < history.size(); ++i) {
              if (history.process(i) == kNemesisProcess || history.type(i) != OpType::kOk) continue;
              if (history.time(i) < fault.asked) served_before.insert(history.op(i).node);

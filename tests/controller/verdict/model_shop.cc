@@ -27,7 +27,7 @@ ModelAnswer shop_reply(const std::string& body) {
 
 /// As the client program counts a place.
 template <class Iterator>
-Value::List runs_of_marks(Iterator row, Iterator end, std::int64_t last) {
+Value::List runs_of_marks(Iterator row, const Iterator& end, std::int64_t last) {
   std::vector<std::int64_t> counts(last + 1);
   for (; row != end; ++row) ++counts[*row <= last ? *row : 0];
   Value::List runs;

@@ -29,11 +29,11 @@ constexpr Duration kAWhile = seconds(10);
 template <class With>
 class Repair : public ::testing::Test {
  protected:
-  using Cluster = typename With::Cluster;
+  using Cluster = With::Cluster;
 
   /// The nodes have asked each other, and no answer has arrived yet.
   Cluster& start(std::uint32_t nodes = 3, const std::vector<std::string>& plants = {}) {
-    const auto tweak = [](typename Cluster::Config& config) {
+    const auto tweak = [](Cluster::Config& config) {
       config.peers = config.voters;
       config.snapshot_every = 8;
       config.snapshot_keep = 2;
