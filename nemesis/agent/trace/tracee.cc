@@ -62,9 +62,19 @@ std::optional<timespec> read_time(pid_t thread, std::uint64_t address) {
   return errno == 0 ? std::optional(time) : std::nullopt;
 }
 
-void write_time(pid_t thread, std::uint64_t address, const timespec& time) {
-  call_ptrace(PTRACE_POKEDATA, thread, address, time.tv_sec);
-  call_ptrace(PTRACE_POKEDATA, thread, address + offsetof(timespec, tv_nsec), time.tv_nsec);
+bool write_time(pid_t thread, std::uint64_t address, const timespec& time) {
+  return call_ptrace(PTRACE_POKEDATA, thread, address, time.tv_sec) == 0 &&
+         call_ptrace(PTRACE_POKEDATA, thread, address + offsetof(timespec, tv_nsec), time.tv_nsec) == 0;
+}
+
+void set_argument([[maybe_unused]] pid_t thread, [[maybe_unused]] std::size_t argument,
+                  [[maybe_unused]] std::uint64_t value) {
+#if defined(__x86_64__)
+  constexpr std::array kRegisters = {offsetof(user_regs_struct, rdi), offsetof(user_regs_struct, rsi),
+                                     offsetof(user_regs_struct, rdx), offsetof(user_regs_struct, r10),
+                                     offsetof(user_regs_struct, r8),  offsetof(user_regs_struct, r9)};
+  call_ptrace(PTRACE_POKEUSER, thread, kRegisters.at(argument), value);
+#endif
 }
 
 /// The addresses at which a stopped thread continues after its signal handlers. The kernel has saved them on
@@ -222,8 +232,10 @@ void Tracee::called(pid_t thread, const Judge& judge) {
     SystemCall call{info.entry.nr, {}, info.instruction_pointer};
     std::copy(std::begin(info.entry.args), std::end(info.entry.args), call.arguments.begin());
     verdict = judge(call);
+    if (const auto argument = verdict.deadline)
+      move_deadline(thread, {*argument, call.arguments.at(*argument)}, info.stack_pointer,
+                    verdict.earlier_by);
   }
-  if (verdict.deadline != 0) move_deadline(thread, verdict.deadline, verdict.earlier_by);
   if (verdict.delay > Duration()) {
     held_[thread] = {os::monotonic_now() + verdict.delay, verdict.error};
     return;
@@ -232,27 +244,26 @@ void Tracee::called(pid_t thread, const Judge& judge) {
   call_ptrace(PTRACE_SYSCALL, thread, 0, 0);
 }
 
-void Tracee::move_deadline(pid_t thread, std::uint64_t address, Duration earlier_by) {
+/// The kernel gets a copy, because other threads may read or change the program's own during the wait.
+void Tracee::move_deadline(pid_t thread, MovedDeadline own, std::uint64_t stack, Duration earlier_by) {
   constexpr std::int64_t kSecond = 1'000'000'000;
-  // Threads may share a deadline, which another has then moved already.
-  const auto shared =
-      std::ranges::find(moved_, address, [](const auto& entry) { return entry.second.address; });
-  const auto own = shared != moved_.end() ? shared->second.own : read_time(thread, address);
+  constexpr std::uint64_t kRedZone = 128;
+  const auto time = read_time(thread, own.address);
   // The kernel refuses the first kinds, and the last stands for no limit.
-  if (!own || own->tv_sec < 0 || own->tv_nsec < 0 || own->tv_nsec >= kSecond ||
-      own->tv_sec > std::numeric_limits<std::uint32_t>::max())
+  if (!time || time->tv_sec < 0 || time->tv_nsec < 0 || time->tv_nsec >= kSecond ||
+      time->tv_sec > std::numeric_limits<std::uint32_t>::max())
     return;
-  const std::int64_t due = std::max<std::int64_t>(own->tv_sec * kSecond + own->tv_nsec - earlier_by.ns(), 1);
-  moved_[thread] = {address, *own};
-  write_time(thread, address, {due / kSecond, due % kSecond});
+  const std::int64_t due =
+      std::max<std::int64_t>(time->tv_sec * kSecond + time->tv_nsec - earlier_by.ns(), 1);
+  const std::uint64_t copy = stack - kRedZone - sizeof(timespec);
+  if (!write_time(thread, copy, {due / kSecond, due % kSecond})) return;
+  moved_[thread] = own;
+  set_argument(thread, own.argument, copy);
 }
 
 void Tracee::restore_deadline(pid_t thread) {
-  const auto moved = moved_.extract(thread);
-  if (!moved) return;
-  const auto [address, own] = moved.mapped();
-  if (std::ranges::none_of(moved_, [&](const auto& entry) { return entry.second.address == address; }))
-    write_time(thread, address, own);
+  if (const auto moved = moved_.extract(thread))
+    set_argument(thread, moved.mapped().argument, moved.mapped().address);
 }
 
 void Tracee::release_due(MonotonicTime now) {

@@ -10,9 +10,9 @@
 
 #include <array>
 #include <cstdint>
-#include <ctime>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 
 namespace ordeal::agent {
@@ -28,9 +28,8 @@ struct SystemCall {
 struct CallVerdict {
   Duration delay;  ///< it waits for so long first
   int error = 0;   ///< it fails with this and does nothing; 0: it is let through
-  /// The address of a timespec that the kernel reads as earlier by `earlier_by`, or 0. The program has its
-  /// own value back after the call.
-  std::uint64_t deadline = 0;
+  /// Which argument points to a timespec that the kernel must read as earlier by `earlier_by`.
+  std::optional<std::size_t> deadline{};
   Duration earlier_by{};
 };
 
@@ -71,8 +70,8 @@ class Tracee {
   };
 
   struct MovedDeadline {
-    std::uint64_t address = 0;
-    timespec own{};
+    std::size_t argument = 0;
+    std::uint64_t address = 0;  ///< of the program's own
   };
 
   [[nodiscard]] Status seize_new_threads(bool& found);
@@ -82,7 +81,7 @@ class Tracee {
   void called(pid_t thread, const Judge& judge);
   void release_due(MonotonicTime now);
   void end_call(pid_t thread, int error);
-  void move_deadline(pid_t thread, std::uint64_t address, Duration earlier_by);
+  void move_deadline(pid_t thread, MovedDeadline own, std::uint64_t stack, Duration earlier_by);
   void restore_deadline(pid_t thread);
 
   pid_t process_;

@@ -64,19 +64,20 @@ CallKind kind_of_call(std::uint64_t number) {
   }
 }
 
-/// The address of the time of the wall clock until which the call waits, or 0.
-std::uint64_t wall_deadline_of(const SystemCall& call) {
+/// Which argument points to the time of the wall clock until which the call waits.
+std::optional<std::size_t> wall_deadline_of(const SystemCall& call) {
   const auto& arguments = call.arguments;
-  if (call.number == SYS_clock_nanosleep)
-    return arguments[0] == CLOCK_REALTIME && (arguments[1] & TIMER_ABSTIME) != 0 ? arguments[2] : 0;
-  if (call.number == SYS_mq_timedsend || call.number == SYS_mq_timedreceive) return arguments[4];
-  if (call.number != SYS_futex) return 0;
+  if (call.number == SYS_clock_nanosleep && arguments[0] == CLOCK_REALTIME &&
+      (arguments[1] & TIMER_ABSTIME) != 0)
+    return 2;
+  if (call.number == SYS_mq_timedsend || call.number == SYS_mq_timedreceive) return 4;
+  if (call.number != SYS_futex) return std::nullopt;
   const auto operation = static_cast<int>(arguments[1]);
   const int command = operation & FUTEX_CMD_MASK;
   // A plain wait takes a length of time, whichever clock it names.
-  const bool is_wall =
-      command == FUTEX_LOCK_PI || ((operation & FUTEX_CLOCK_REALTIME) != 0 && command != FUTEX_WAIT);
-  return is_wall ? arguments[3] : 0;
+  if (command == FUTEX_LOCK_PI || ((operation & FUTEX_CLOCK_REALTIME) != 0 && command != FUTEX_WAIT))
+    return 3;
+  return std::nullopt;
 }
 
 void count_one(std::atomic<std::uint64_t>& counter) {
@@ -182,7 +183,7 @@ class Tracer {
       see_clock(call);
       return {};
     }
-    if (error_ != 0 && wall_deadline_of(call) != 0) return {{}, 0, wall_deadline_of(call), Duration(error_)};
+    if (error_ != 0 && wall_deadline_of(call)) return {{}, 0, wall_deadline_of(call), Duration(error_)};
     if (kind == CallKind::kOther || !disk_) return {};
     const bool matters = (kind == CallKind::kSync && (disk_->sync_delay > 0 || disk_->sync_fails != 0)) ||
                          (kind == CallKind::kWrite && disk_->full != 0) ||
