@@ -117,6 +117,9 @@ Status continue_from_copy(const NodeOptions& options, const OpenFolder& open_fol
   NodeOptions of_copy = options;
   of_copy.data = options.operands.front();
   of_copy.salvages = true;
+  if (std::error_code error; !std::filesystem::exists(of_copy.data + "/CURRENT", error) &&
+                             !std::filesystem::exists(of_copy.data + "/IDENTITY", error))
+    return has_no_data(of_copy.data);
   auto storage = open_folder(of_copy);
   if (!storage.ok()) return storage.error();
   OpenedFolder copy(std::move(*storage));

@@ -2,9 +2,12 @@
 
 #include "node/host/rocks_database.h"
 
+#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
-#include <cctype>
+#include <algorithm>
+#include <charconv>
+#include <optional>
 #include <vector>
 
 namespace ordeal::host {
@@ -14,12 +17,33 @@ constexpr const char* kMovingFolder = "damaged.moving";
 constexpr const char* kDamagedFolder = "damaged";
 constexpr const char* kRetiredFolder = "damaged.old";
 
+/// RocksDB starts a new manifest long before it has made this many files. A date or a time is a larger
+/// number.
+constexpr std::uint64_t kFilesPerManifestMax = 10'000'000;
+
+/// The number in a name that is `before`, digits, and `after`.
+std::optional<std::uint64_t> number_in(std::string_view name, std::string_view before,
+                                       std::string_view after) {
+  if (!name.starts_with(before)) return std::nullopt;
+  std::uint64_t number = 0;
+  const auto [rest, error] = std::from_chars(name.begin() + before.size(), name.end(), number);
+  if (error != std::errc() || std::string_view(rest, name.end()) != after) return std::nullopt;
+  return number;
+}
+
+/// Of a name that RocksDB takes for one of its logs or tables.
+std::optional<std::uint64_t> data_file_number(std::string_view name) {
+  for (const char* ending : {".log", ".sst", ".ldb", ".blob", ".dbtmp"}) {
+    if (const auto number = number_in(name, "", ending)) return number;
+  }
+  return std::nullopt;
+}
+
 /// Whatever else a user keeps in the data folder stays where it is. So does the lock.
 bool is_database_file(std::string_view name) {
-  const bool is_numbered = !name.empty() && std::isdigit(static_cast<unsigned char>(name.front())) != 0;
-  if (is_numbered) return name.ends_with(".log") || name.ends_with(".sst") || name.ends_with(".dbtmp");
-  return name == "CURRENT" || name == "IDENTITY" || name == "DURABLE" || name.starts_with("MANIFEST-") ||
-         name.starts_with("OPTIONS-");
+  return name == "CURRENT" || name == "IDENTITY" || name == "DURABLE" || data_file_number(name) ||
+         number_in(name, "MANIFEST-", "") || number_in(name, "OPTIONS-", "") ||
+         number_in(name, "OPTIONS-", ".dbtmp");
 }
 
 Status moved(const rocksdb::Status& status) {
@@ -36,6 +60,26 @@ Result<bool> DamagedFiles::has(const std::string& folder) {
 
 Result<bool> DamagedFiles::exist() {
   return has(kDamagedFolder);
+}
+
+Status DamagedFiles::refuse_foreign_files() {
+  std::vector<std::string> names;
+  if (const rocksdb::Status listed = env_.GetChildren(directory_, &names); !listed.ok())
+    return rocks_error(listed, "listing the data directory");
+  std::uint64_t known = 0;
+  for (const std::string& name : names)
+    known = std::max(
+        {known, number_in(name, "MANIFEST-", "").value_or(0), number_in(name, "OPTIONS-", "").value_or(0)});
+  for (const std::string& name : names) {
+    const auto number = data_file_number(name);
+    if (!number ||
+        (name.starts_with(fmt::format("{:06}.", *number)) && *number <= known + kFilesPerManifestMax))
+      continue;
+    return invalid_argument(fmt::format(
+        "{} is not a file of this node, but RocksDB would take it for one. Move it out of the data folder",
+        path(name)));
+  }
+  return {};
 }
 
 Status DamagedFiles::condemn() {

@@ -19,6 +19,8 @@ class DamagedFiles {
   /// `env` outlives this.
   DamagedFiles(rocksdb::Env& env, std::string directory) : env_(env), directory_(std::move(directory)) {}
 
+  /// An error if a user's file has a name like 1.log, which RocksDB would delete or take for damage.
+  [[nodiscard]] Status refuse_foreign_files();
   /// Notes durably that the database must not be opened again.
   [[nodiscard]] Status condemn();
   /// Moves a condemned database aside. Requires: it is not open.

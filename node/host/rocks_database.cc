@@ -229,6 +229,7 @@ Status RocksDatabase::open_files(const RocksOptions& how) {
     return opened.ok() ? read_notes() : opened;
   }
   if (Status made = make_directory(*env_, directory_); !made.ok()) return made;
+  if (Status clean = damaged_files().refuse_foreign_files(); !clean.ok()) return clean;
   if (Status moved = damaged_files().move_aside(); !moved.ok()) return moved;
   const Result<bool> replaces_damaged = damaged_files().exist();
   if (!replaces_damaged.ok()) return replaces_damaged.error();

@@ -139,6 +139,20 @@ TEST(DamagedFiles, AFailedReadMovesNothing) {
   EXPECT_GT(read, 3U);
 }
 
+TEST(DamagedFiles, AUsersFileIsNeitherMovedNorDeleted) {
+  for (const auto& [name, is_refused] : {std::pair("/data/20270107.log", true),
+                                         {"/data/1.log", true},
+                                         {"/data/2027-01-07.log", false},
+                                         {"/data/OPTIONS-mine", false}}) {
+    DamagedStorage node(1);
+    node.damage_log();
+    test::FaultyDisk::Handle file;
+    ASSERT_EQ(node.disk.create(name, file), test::DiskError::kNone);
+    EXPECT_EQ(node.open().ok(), !is_refused) << name;
+    EXPECT_TRUE(node.disk.content(name)) << name;
+  }
+}
+
 TEST(DamagedFiles, TheFolderOfAnotherNodeIsLeftAlone) {
   DamagedStorage node(1);
   // Only the marker file shows this loss.

@@ -163,6 +163,7 @@ class LogProtocol:
             self.assertEqual(self.ask(n, "GET", "/v1/kv/0")[0], 503)
         self.kill(1, 3)
         self.assertIn("has no data to continue from", self.run_command(1, "continue", code=254))
+        self.assertIn("has no data to continue from", self.run_command(1, "continue", "mistyped", code=254))
         self.assertIn("Later writes may be lost", self.run_command(3, "continue"))
         self.start(3)
         self.assertEqual((self.get(3, 0), self.get(3, "later")), ("v" * 1000, None))
