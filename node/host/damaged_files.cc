@@ -64,8 +64,10 @@ Result<bool> DamagedFiles::exist() {
 
 Status DamagedFiles::refuse_foreign_files() {
   std::vector<std::string> names;
-  if (const rocksdb::Status listed = env_.GetChildren(directory_, &names); !listed.ok())
-    return rocks_error(listed, "listing the data directory");
+  // If the path is no folder, the opening says so.
+  if (const rocksdb::Status listed = env_.GetChildren(directory_, &names);
+      !listed.ok() && !listed.IsNotFound())
+    return rocks_error(listed, "listing " + directory_);
   std::uint64_t known = 0;
   for (const std::string& name : names)
     known = std::max(
