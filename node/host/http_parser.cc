@@ -93,6 +93,9 @@ class HttpParser::Collector final : public http::basic_parser<true> {
     if (name == http::field::transfer_encoding && !beast::iequals(value, "chunked"))
       object("only the chunked Transfer-Encoding is supported", error);
   }
+  /// Not marked as an override, because Boost 1.81 does not have it.
+  void on_trailer_field_impl(http::field /*name*/, beast::string_view /*text*/, beast::string_view /*value*/,
+                             beast::error_code& /*error*/) {}
   void on_header_impl(beast::error_code& error) override {
     error = {};
     // RFC 9112 3.2.

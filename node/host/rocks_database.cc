@@ -250,7 +250,11 @@ Status RocksDatabase::open_files(const RocksOptions& how) {
 Status RocksDatabase::open_database(const RocksOptions& how) {
   std::vector<rocksdb::ColumnFamilyDescriptor> families;
   for (const char* name : {"default", "log", "state"}) families.emplace_back(name, family_options(how));
+#if ROCKSDB_MAJOR >= 10
+  std::unique_ptr<rocksdb::DB> db;
+#else
   rocksdb::DB* db = nullptr;
+#endif
   rocksdb::DBOptions options = database_options(how);
   options.env = env_.get();
   options.listeners.push_back(watcher_);
@@ -259,7 +263,7 @@ Status RocksDatabase::open_database(const RocksOptions& how) {
   const rocksdb::Status status =
       how.salvages ? rocksdb::DB::OpenForReadOnly(options, directory_, families, &families_, &db)
                    : rocksdb::DB::Open(options, directory_, families, &families_, &db);
-  db_.reset(db);
+  db_ = std::unique_ptr<rocksdb::DB>(std::move(db));
   if (const rocksdb::Status read = guard_->status(); !read.ok())
     return rocks_error(read, "opening " + directory_);
   guard_->note(status);

@@ -2,6 +2,7 @@
 
 #include "node/supervisor/assertion.h"
 #include "os/file_call_filter.h"
+#include "os/linux_abi.h"
 
 #include <fcntl.h>
 #include <sys/inotify.h>
