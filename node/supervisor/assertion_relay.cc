@@ -38,7 +38,7 @@ std::vector<int> numbers_in(const std::string& folder) {
   std::error_code error;
   for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();
-    if (name.find_first_not_of("0123456789") == std::string::npos) numbers.push_back(std::atoi(name.c_str()));
+    if (name.find_first_not_of("0123456789") == std::string::npos) numbers.push_back(std::stoi(name));
   }
   return numbers;
 }
