@@ -36,6 +36,10 @@ endif()
 
 if(NOT ORDEAL_TIDY AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER sh ${PROJECT_SOURCE_DIR}/cmake/compile)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # ccache cannot tell that a script named c++ is g++. It then ties each precompiled header to the times of one checkout's files.
+    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_COMPILERTYPE=gcc)
+  endif()
 endif()
 
 include(cmake/ordeal.cmake)
