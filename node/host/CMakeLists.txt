@@ -12,8 +12,8 @@ ordeal_library(host
 
 if(ORDEAL_ROCKSDB)
   ordeal_library(host_rocksdb
-    HEADERS damaged_files.h durable_mark.h rocks_database.h rocks_full_disk.h rocks_options.h rocks_plants.h rocks_read_guard.h rocks_storage.h
-    SOURCES damaged_files.cc durable_mark.cc rocks_database.cc rocks_full_disk.cc rocks_plants.cc rocks_read_guard.cc rocks_storage.cc open_storage_rocksdb.cc
+    HEADERS damaged_files.h durable_mark.h own_files.h rocks_contents.h rocks_database.h rocks_full_disk.h rocks_options.h rocks_plants.h rocks_read_guard.h rocks_storage.h
+    SOURCES damaged_files.cc durable_mark.cc own_files.cc rocks_contents.cc rocks_database.cc rocks_full_disk.cc rocks_plants.cc rocks_read_guard.cc rocks_storage.cc open_storage_rocksdb.cc
     DEPS ordeal::host RocksDB::rocksdb-shared
     PRIVATE_DEPS fmt::fmt spdlog::spdlog)
   ordeal_program(ordeal-node SOURCES main.cc DEPS ordeal::host ordeal::host_rocksdb spdlog::spdlog)

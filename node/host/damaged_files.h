@@ -1,12 +1,13 @@
 #pragma once
 // Moves a damaged database aside, within its data folder, because that folder may be a mount point. Each
-// step can be repeated after a crash. Private to host_rocksdb.
+// step can be repeated after a crash. It sees only the node's own files and folders. Private to host_rocksdb.
 //
 //   damaged.moving/   exists from the verdict until every file has left the data folder
 //   damaged/          the first damaged copy since the node was last whole; later ones are discarded
 //   damaged.old/      that copy, once the node is repaired
 
 #include "common/result.h"
+#include "node/host/own_files.h"
 
 #include <rocksdb/env.h>
 
@@ -16,11 +17,10 @@ namespace ordeal::host {
 
 class DamagedFiles {
  public:
-  /// `env` outlives this.
-  DamagedFiles(rocksdb::Env& env, std::string directory) : env_(env), directory_(std::move(directory)) {}
+  /// `env` works through `own`. Both outlive this.
+  DamagedFiles(rocksdb::Env& env, OwnFiles& own, std::string directory)
+      : env_(env), own_(own), directory_(std::move(directory)) {}
 
-  /// An error if a user's file has a name like 1.log, which RocksDB would delete or take for damage.
-  [[nodiscard]] Status refuse_foreign_files();
   /// Notes durably that the database must not be opened again.
   [[nodiscard]] Status condemn();
   /// Moves a condemned database aside. Requires: it is not open.
@@ -34,10 +34,10 @@ class DamagedFiles {
   [[nodiscard]] Result<bool> has(const std::string& folder);
   [[nodiscard]] Status move_files();
   [[nodiscard]] Status remove(const std::string& folder);
-  [[nodiscard]] Status rename(const std::string& from, const std::string& to);
   [[nodiscard]] std::string path(const std::string& name) const { return directory_ + "/" + name; }
 
   rocksdb::Env& env_;
+  OwnFiles& own_;
   std::string directory_;
 };
 

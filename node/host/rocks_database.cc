@@ -203,8 +203,9 @@ RocksDatabase::RocksDatabase(const RocksOptions& how)
     : directory_(how.directory),
       watcher_(std::make_shared<Watcher>()),
       guard_(std::make_shared<ReadGuard>(how.file_system ? how.file_system : rocksdb::FileSystem::Default())),
-      env_(rocksdb::NewCompositeEnv(with_allocated_wal(
-          with_plants(guard_, how.plants), [this] { return wait_for_room_ && wait_for_room_(); }))) {
+      own_files_(std::make_shared<OwnFiles>(with_plants(guard_, how.plants))),
+      env_(rocksdb::NewCompositeEnv(
+          with_allocated_wal(own_files_, [this] { return wait_for_room_ && wait_for_room_(); }))) {
   watcher_->guard = guard_;
 }
 
@@ -225,11 +226,12 @@ Result<std::unique_ptr<RocksDatabase>> RocksDatabase::open(const RocksOptions& h
 
 Status RocksDatabase::open_files(const RocksOptions& how) {
   if (how.salvages) {
+    if (const rocksdb::Status adopted = own_files_->adopt_in_memory(directory_); !adopted.ok())
+      return rocks_error(adopted, "listing " + directory_);
     const Status opened = open_database(how);
     return opened.ok() ? read_notes() : opened;
   }
   if (Status made = make_directory(*env_, directory_); !made.ok()) return made;
-  if (Status clean = damaged_files().refuse_foreign_files(); !clean.ok()) return clean;
   if (Status moved = damaged_files().move_aside(); !moved.ok()) return moved;
   const Result<bool> replaces_damaged = damaged_files().exist();
   if (!replaces_damaged.ok()) return replaces_damaged.error();
@@ -242,6 +244,9 @@ Status RocksDatabase::open_files(const RocksOptions& how) {
   if (!mark.ok()) return mark.error();
   mark_ = std::move(*mark);
   if (Status whole = how.plants.has(StorageBug::kS2) ? Status() : check_mark(); !whole.ok()) return whole;
+  // Not before the database has opened, because a person may still put a missing file back.
+  if (const rocksdb::Status dropped = own_files_->drop_unused_marks(directory_); !dropped.ok())
+    return rocks_error(dropped, "listing " + directory_);
   watcher_->db = db_.get();
   if (Status read = read_notes(); !read.ok()) return read;
   return write_notes(how.identity);

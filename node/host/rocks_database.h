@@ -9,6 +9,7 @@
 #include "node/host/durable_mark.h"
 #include "node/host/duties/snapshot_stream.h"
 #include "node/host/overlay.h"
+#include "node/host/own_files.h"
 #include "node/host/rocks_full_disk.h"
 #include "node/host/rocks_options.h"
 #include "node/host/rocks_read_guard.h"
@@ -60,7 +61,7 @@ class RocksDatabase {
   /// A write or a sync of the log file failed: what follows cannot be appended any more. Only becomes true.
   [[nodiscard]] bool log_write_failed() const { return watcher_->log_write_failed; }
   [[nodiscard]] bool has_proved_damage() const { return guard_->has_proved_damage(); }
-  [[nodiscard]] DamagedFiles damaged_files() const { return {*env_, directory_}; }
+  [[nodiscard]] DamagedFiles damaged_files() const { return {*env_, *own_files_, directory_}; }
   /// Until this is set, a write that finds no room in the log file fails. Requires: no write is under way.
   void on_full_disk(WaitForRoom wait) { wait_for_room_ = std::move(wait); }
 
@@ -127,6 +128,7 @@ class RocksDatabase {
   std::shared_ptr<Watcher> watcher_;
   WaitForRoom wait_for_room_;
   std::shared_ptr<ReadGuard> guard_;
+  std::shared_ptr<OwnFiles> own_files_;
   std::unique_ptr<rocksdb::Env> env_;  // outlives db_ and mark_
   std::unique_ptr<DurableMark> mark_;
   std::unique_ptr<rocksdb::WalFilter> no_gaps_;  // asked while the database opens

@@ -350,7 +350,7 @@ TEST_F(RocksStorageTest, DamageIsToldFromAPathThatSoundsLikeSomethingElse) {
   for (const std::string name : {"block 1", "LOCK: x", "Permission denied", "Read-only file system"}) {
     below_ = '/' + name + "/data";
     std::filesystem::create_directories(path());
-    std::ofstream(path() + "/CURRENT") << "rubbish\n";
+    std::ofstream(path() + "/CURRENT") << "MANIFEST-000005\n";
     const auto storage = try_open();
     ASSERT_FALSE(storage.ok());
     EXPECT_EQ(storage.error().code, ErrorCode::kCorruption) << storage.error().message;
