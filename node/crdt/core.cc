@@ -46,7 +46,7 @@ Core::Core(CrdtConfig config, PlantSet plants, const StoreView& store, Recovered
       next_push_(now.monotonic) {
   lives_.insert(self_);
   for (const NodeId node : config_.nodes) {
-    if (node != config_.self && !is_removed(node) && !is_removed(config_.self)) others_.push_back(node);
+    if (node != config_.self && !is_removed(node)) others_.push_back(node);
   }
   for (const Plant& plant : plants_.active())
     first_events_.push_back({"plant-active", fmt::format("PLANTED BUG {}: {}", plant.id, plant.text)});
@@ -135,11 +135,14 @@ bool Core::worked(const Status& status) {
 void Core::take(const PeerMessage& input) {
   if (failed_) return;
   const auto message = decode_message(input.payload);
-  if (is_removed(config_.self)) return;
-  if (message && is_removed(input.from)) return answer_removed(input.from, *message);
-  if (!message || std::ranges::find(others_, input.from) == others_.end())
+  if (!message)
     return event("message-dropped",
                  fmt::format("received a malformed message from {}", node_name(input.from)));
+  if (is_removed(input.from)) return take_from_removed(*message, input.from);
+  if (!std::ranges::contains(others_, input.from))
+    return event_once(
+        "not-a-member",
+        fmt::format("{} is not a member, and is ignored. Check the --peer flags", node_name(input.from)));
   std::visit([&](const auto& body) { take(body, input.from); }, *message);
 }
 
@@ -168,7 +171,7 @@ void Core::serve_requests() {
 
 bool Core::serve(Request& request) {
   const bool behind = !has_.covers(request.seen);
-  // What a removed node took would reach nobody.
+  // A removed node gets no more updates, and is about to be stopped.
   const bool is_out = failed_ || is_removed(config_.self);
   if (is_out || (behind && request.until <= now_.monotonic)) {
     out_.refusals.push_back(
@@ -224,7 +227,7 @@ ProtocolStatus Core::status() const {
   status.serving = !failed_ && !is_removed(config_.self);
   status.recovering = recovering_;
   if (recovering_) status.advice = "This node has lost its data, and copies the state from its peers.";
-  if (is_removed(config_.self)) status.advice = "This node was removed for good. Stop it.";
+  if (is_removed(config_.self)) status.advice = advice_when_removed();
   status.figures = {
       {"updates", has_.sum()}, {"updates-waiting", early_.size()}, {"actors", has_.counts().size()}};
   status.digest = census_.digest ^ has_.mark();

@@ -150,7 +150,9 @@ class Core final : public Protocol, public MembershipControl, public kv::Viewabl
 
   // members.cc
   void remove_nodes(const std::vector<NodeId>& nodes);
-  void answer_removed(NodeId from, const Message& message);
+  void take_from_removed(const Message& message, NodeId from);
+  void answer_removed(Digest digest, Ticket after);
+  [[nodiscard]] std::string advice_when_removed() const;
   [[nodiscard]] bool is_removed(NodeId node) const;
   void notice_loss(const Digest& message);
   void notice_repair();
@@ -160,7 +162,7 @@ class Core final : public Protocol, public MembershipControl, public kv::Viewabl
   const StoreView& store_;
   const std::uint64_t life_;
   const Actor self_;
-  std::vector<NodeId> others_;
+  std::vector<NodeId> others_;   ///< the other members, also if this node was removed
   std::vector<NodeId> removed_;  ///< sorted; only grows
   bool began_empty_;             ///< and does not know yet whether it has lost something
   bool recovering_;
@@ -181,6 +183,7 @@ class Core final : public Protocol, public MembershipControl, public kv::Viewabl
   std::set<Dot> in_effect_;     ///< PLANT C4: of these, those that did not
   std::vector<Request> requests_;
   std::map<NodeId, Peer> peers_;
+  std::map<NodeId, Digest> unanswered_;  ///< the last digest of each removed node, until the next heartbeat
   std::map<NodeId, Outgoing> outgoing_;
   std::optional<Incoming> incoming_;
 

@@ -45,6 +45,7 @@ void Core::say_what_is_here() {
     peer.probe = digest.number;
     peer.owed = has_;
   }
+  answer_removed(std::move(digest), after);
 }
 
 VersionVector Core::raised_since(std::uint64_t digest) const {
@@ -58,7 +59,7 @@ VersionVector Core::raised_since(std::uint64_t digest) const {
 
 void Core::take(const Digest& message, NodeId from) {
   remove_nodes(message.removed);
-  if (is_removed(config_.self) || is_removed(from)) return;
+  if (is_removed(from)) return;
   notice_loss(message);
   Peer& peer = peers_[from];
   const bool same_life = message.life == peer.life;

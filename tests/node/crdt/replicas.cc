@@ -78,6 +78,10 @@ void Replicas::step(std::uint32_t n, std::vector<Input> inputs) {
   if (node.core != nullptr) take(n, node.core->step(clock(n), rng_, inputs));
 }
 
+void Replicas::keep_only(std::uint32_t n, std::vector<NodeId> nodes) {
+  take(n, nodes_.at(n).core->membership()->change(clock(n), rng_, std::move(nodes), {}).value());
+}
+
 void Replicas::take(std::uint32_t n, Output output) {
   Node& node = nodes_.at(n);
   for (Write& write : output.writes) {

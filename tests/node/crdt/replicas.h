@@ -45,6 +45,8 @@ class Replicas {
   void elapse(Duration length);
   void step(std::uint32_t n, std::vector<Input> inputs = {});
   void sync(std::uint32_t n);
+  /// Tells node `n` to remove all nodes but these.
+  void keep_only(std::uint32_t n, std::vector<NodeId> nodes);
 
   void kill(std::uint32_t n);
   /// What is not on the disk is gone.

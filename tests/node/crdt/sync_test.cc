@@ -63,6 +63,48 @@ TEST(CrdtSync, TombstonesStayUntilAllHaveSeenThemAndThenAllGo) {
   for (std::uint32_t n = 1; n <= 3; ++n) EXPECT_EQ(nodes.status(n).entries_held, 0U) << n;
 }
 
+/// n3 is removed while it is down. It returns, and takes writes before it hears of that.
+void expect_last_writes_to_arrive(const std::function<void(CrdtConfig&)>& tweak, bool is_emptied) {
+  Replicas nodes(3, tweak);
+  nodes.now(3, kv::StepKind::kPut, "deleted", "1");
+  nodes.elapse(seconds(1));
+  is_emptied ? nodes.lose_disk(3) : nodes.kill(3);
+  nodes.now(1, kv::StepKind::kDelete, "deleted");
+  nodes.keep_only(1, {NodeId(1), NodeId(2)});
+  nodes.elapse(seconds(3));
+
+  nodes.loses = [](const InFlight& message) { return message.from == NodeId(3); };
+  nodes.start(3);
+  for (const char* key : {"a", "b", "c"}) nodes.now(3, kv::StepKind::kPut, key, "1");
+  nodes.elapse(seconds(2));
+  nodes.loses = [](const InFlight& message) {
+    return message.from == NodeId(3) && !std::holds_alternative<Digest>(*decode_message(message.payload));
+  };
+  nodes.elapse(seconds(1));
+  EXPECT_FALSE(nodes.status(3).serving);
+  EXPECT_THAT(nodes.status(3).advice, ::testing::HasSubstr("Keep it running"));
+
+  nodes.kill(3);
+  nodes.start(3);
+  nodes.loses = {};
+  nodes.elapse(seconds(3));
+  for (const std::uint32_t n : {1, 2}) {
+    for (const char* key : {"a", "b", "c"}) EXPECT_EQ(nodes.read(n, key), kv::Stored(Bytes("1"))) << key;
+    EXPECT_EQ(nodes.read(n, "deleted"), kv::Stored());
+    EXPECT_EQ(nodes.status(n).entries_held, 3U) << "the removed node holds nothing back";
+  }
+  EXPECT_THAT(nodes.status(3).advice, ::testing::HasSubstr("Stop it"));
+  EXPECT_EQ(nodes.broken(), "");
+}
+
+TEST(CrdtSync, ARemovedNodeHandsOverItsLastWrites) {
+  for (const bool is_emptied : {true, false}) {
+    SCOPED_TRACE(is_emptied);
+    expect_last_writes_to_arrive({}, is_emptied);
+    expect_last_writes_to_arrive(keep_little, is_emptied);
+  }
+}
+
 TEST(CrdtSync, AClockFarAheadGetsThroughNeitherByUpdatesNorByAState) {
   Replicas nodes(2, keep_little);
   nodes.wall_ahead[1] = seconds(3600);
