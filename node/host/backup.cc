@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 #include <netdb.h>
+#include <spdlog/spdlog.h>
 #include <sys/socket.h>
 #include <boost/json.hpp>
 
@@ -72,7 +73,7 @@ Result<Bytes> ask_node(const Address& address, std::string_view request_line, st
       fmt::format("{} HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}",
                   request_line, to_text(address), body.size(), body);
   const MonotonicTime deadline = os::monotonic_now() + seconds(kBackupWaitSeconds);
-  while (true) {
+  for (bool is_first = true;; is_first = false) {
     const Result<os::Fd> link = connect_to(address);
     if (!link.ok()) return link.error();
     const std::string answer = os::write_all(link->get(), request) == 0 ? os::read_to_end(link->get()) : "";
@@ -85,6 +86,10 @@ Result<Bytes> ask_node(const Address& address, std::string_view request_line, st
           ErrorCode::kUnavailable,
           fmt::format("{} gave no backup: {}. Ask a node that serves, such as the leader", to_text(address),
                       content.empty() ? "no answer" : printable(content, kAnswerShownMax))};
+    }
+    if (is_first) {
+      spdlog::warn("{} cannot answer yet, so the backup waits for up to {} s: {}", to_text(address),
+                   kBackupWaitSeconds, printable(content, kAnswerShownMax));
     }
     std::this_thread::sleep_for(kBackupRetryPause);
   }

@@ -8,6 +8,7 @@
 #include "node/host/peers.h"
 #include "node/host/protocols.h"
 #include "node/protocols/catalog.h"
+#include "node/protocols/knock.h"
 #include "os/clocks.h"
 
 #include <fmt/format.h>
@@ -34,6 +35,10 @@ using SystemError = boost::system::error_code;
 constexpr int kStopSteps = 50;
 constexpr std::chrono::milliseconds kStopStep{20};
 constexpr std::chrono::milliseconds kDiskPeriod{100};  // how often the peers may be told of the disk
+
+/// An empty node listens this long before it founds a cluster, or helps to. A member of an existing one that
+/// its flags leave out connects within PeersOptions::backoff_refused_max.
+constexpr std::chrono::milliseconds kListenFirst{250};
 
 /// These tell of lost data, or of nodes that disagree.
 constexpr std::array<std::string_view, 4> kAlarmingEvents = {"recovering", "entries-lost", "other-cluster",
@@ -72,6 +77,7 @@ class Node : private HttpHandler, private CoreOutlet {
         signals_(io_, SIGTERM, SIGINT),
         stop_timer_(io_),
         disk_timer_(io_),
+        start_timer_(io_),
         metrics_(options.plants),
         rng_(fresh_seed()),
         machine_(make_state_machine(options)),
@@ -104,7 +110,7 @@ class Node : private HttpHandler, private CoreOutlet {
     signals_.async_wait([this](SystemError error, int signal) {
       if (!error) begin_stop(signal);
     });
-    core_thread_.start(*core_);
+    start_core();
     watch_disk();
     io_.run();
     if (failure_) return kExitStorage;
@@ -132,6 +138,22 @@ class Node : private HttpHandler, private CoreOutlet {
     return Rng(*options_.seed).split("node", options_.id.value()).split("life", storage_->incarnation());
   }
 
+  /// What arrives before waits in the core's inbox.
+  void start_core() {
+    const bool may_found =
+        find_protocol(options_.protocol)->powers.members && protocol_->status().voters.empty();
+    if (!may_found) return core_thread_.start(*core_);
+    start_timer_.expires_after(kListenFirst);
+    start_timer_.async_wait([this](SystemError error) {
+      if (!error) core_thread_.start(*core_);
+    });
+  }
+
+  void receive(PeerMessage message) {
+    messages_.push_back(std::move(message));
+    submit_soon();
+  }
+
   Status listen() {
     HttpServerOptions http;
     http.listen = options_.listen;
@@ -148,12 +170,12 @@ class Node : private HttpHandler, private CoreOutlet {
     peers.self = options_.id;
     peers.peers = options_.peers;
     peers.listen = options_.peer_listen;
-    peers.joins = options_.join;
-    peers.admits_joiners = find_protocol(options_.protocol)->powers.members;
-    auto transport = make_peer_transport(io_, std::move(peers), [this](PeerMessage message) {
-      messages_.push_back(std::move(message));
-      submit_soon();
-    });
+    const ProtocolPowers& powers = find_protocol(options_.protocol)->powers;
+    // A CRDT node that was removed must still get through, to hear of that.
+    peers.admits_joiners = powers.members || powers.merges;
+    if (powers.members) peers.on_joiner = [this](NodeId node) { receive(knock_of(node)); };
+    auto transport = make_peer_transport(io_, std::move(peers),
+                                         [this](PeerMessage message) { receive(std::move(message)); });
     if (!transport.ok()) return transport.error();
     peers_ = std::move(*transport);
     return {};
@@ -383,6 +405,7 @@ class Node : private HttpHandler, private CoreOutlet {
   asio::signal_set signals_;
   asio::steady_timer stop_timer_;
   asio::steady_timer disk_timer_;
+  asio::steady_timer start_timer_;
   Metrics metrics_;
   std::map<std::string, std::uint64_t> events_;  // by name; of the core's thread
   Rng rng_;

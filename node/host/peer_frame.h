@@ -28,7 +28,7 @@ struct Hello {
   std::string cluster;
   NodeId from;
   NodeId to;                 ///< whom the sender believes to have reached
-  std::string address = {};  ///< of a sender with `--join true`, written as for `--peer`; else empty
+  std::string address = {};  ///< written as for `--peer`; empty if the sender's members never change
 
   friend bool operator==(const Hello&, const Hello&) = default;
 };

@@ -59,6 +59,8 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
     return
         [self = shared_from_this(), attempt = attempt_, next](ErrorCodeOf error, const auto& result) -> void {
           if (attempt != self->attempt_) return;
+          if (error == asio::error::connection_refused)
+            self->backoff_ = std::min(self->backoff_, self->options_.backoff_refused_max);
           if (error) return self->fail(error.message());
           next(result);
         };
@@ -118,7 +120,7 @@ class Outbound : public std::enable_shared_from_this<Outbound> {
     tune(socket_, options_.unacknowledged_max);
     active_.clear();
     Hello hello{options_.cluster, options_.self, peer_.node};
-    if (options_.joins) hello.address = to_text(options_.peers.at(options_.self));
+    if (options_.admits_joiners) hello.address = to_text(options_.peers.at(options_.self));
     append_frame(FrameKind::kHello, encode(hello), active_);
     limit(kGreetingLimit);
     asio::async_write(socket_, asio::buffer(active_), then([this](std::size_t) {
@@ -369,15 +371,16 @@ class TcpPeers : public PeerTransport {
     const std::string name = node_name(hello.from);
     const Result<PeerAddress> joiner = parse_peer(hello.address);
     if (!options_.admits_joiners || !joiner.ok() || joiner->node != hello.from) {
-      return fmt::format("{} is not among the peers of {}. Add it with --peer{}", name,
-                         node_name(options_.self),
-                         options_.admits_joiners ? ", or start it with --join true" : "");
+      return fmt::format("{} is not among the peers of {}. Add it with --peer", name,
+                         node_name(options_.self));
     }
-    if (addresses_.contains(hello.from)) {
+    const bool is_known = addresses_.contains(hello.from);
+    if (!is_known && addresses_.size() >= options_.peers.size() + kJoinersMax)
+      return fmt::format("too many nodes have joined {}. Add {} with --peer", node_name(options_.self), name);
+    options_.on_joiner(hello.from);
+    if (is_known) {
       if (addresses_.at(hello.from) == *joiner) return std::nullopt;
       outbound_.at(hello.from)->stop();
-    } else if (addresses_.size() >= options_.peers.size() + kJoinersMax) {
-      return fmt::format("too many nodes have joined {}. Add {} with --peer", node_name(options_.self), name);
     }
     spdlog::info("peer {} joins", printable(hello.address, kHelloPayloadMax));
     addresses_[hello.from] = *joiner;

@@ -37,12 +37,16 @@ struct PeersOptions {
   NodeId self;
   Peers peers;  ///< itself is skipped
   Address listen;
-  bool joins = false;           ///< tells its peers where it is, since their flags may not name it
-  bool admits_joiners = false;  ///< such a node becomes a peer until this process ends
+  /// Flags may be older than the members. Nodes then tell each other where they are, and a node that the
+  /// flags do not name becomes a peer until this process ends.
+  bool admits_joiners = false;
+  std::function<void(NodeId)> on_joiner = [](NodeId /*node*/) {};  ///< each time such a node connects
   Duration unacknowledged_max =
       seconds(2);  ///< then a connection is given up (a cut eats packets in silence)
   Duration backoff_min = milliseconds(50);
   Duration backoff_max = milliseconds(1000);
+  /// While a peer's machine answers that nobody listens. A new process must hear of this node in time.
+  Duration backoff_refused_max = milliseconds(150);
   std::size_t queue_bytes_max = 32UL * 1024 * 1024;
 };
 

@@ -7,6 +7,7 @@ namespace {
 constexpr std::uint8_t kEnvelopeTag = 0xf0;
 constexpr std::uint8_t kInquiryTag = 0xf1;
 constexpr std::uint8_t kIntroductionTag = 0xf2;
+constexpr std::uint8_t kKnockTag = 0xf3;
 constexpr std::size_t kEnvelopeSize = 1 + 3 * 8;
 
 std::optional<Parcel> decode_introduction(Decoder& in) {
@@ -17,6 +18,10 @@ std::optional<Parcel> decode_introduction(Decoder& in) {
   introduction.cluster = in.id<ClusterId>();
   introduction.has_leader = in.boolean();
   introduction.is_lost = in.boolean();
+  for (std::uint32_t left = in.count(5); left > 0; --left) {
+    const NodeId node(in.u32());
+    introduction.awaited[node] = in.u8();
+  }
   introduction.founders = decode_folders(in);
   if (!in.finished() || introduction.past > Introduction::Past::kMember) return std::nullopt;
   return introduction;
@@ -51,14 +56,24 @@ Bytes encode(const Introduction& introduction) {
   out.id(introduction.cluster);
   out.boolean(introduction.has_leader);
   out.boolean(introduction.is_lost);
+  out.u32(static_cast<std::uint32_t>(introduction.awaited.size()));
+  for (const auto& [node, hops] : introduction.awaited) {
+    out.u32(node.value());
+    out.u8(hops);
+  }
   encode_folders(out, introduction.founders);
   return std::move(out).take();
+}
+
+Bytes encode(const Knock& /*knock*/) {
+  return {static_cast<char>(kKnockTag)};
 }
 
 std::optional<Parcel> decode_parcel(std::string_view payload) {
   Decoder in(payload);
   const std::uint8_t tag = in.u8();
   if (tag == kIntroductionTag) return decode_introduction(in);
+  if (tag == kKnockTag) return in.finished() ? std::optional<Parcel>(Knock()) : std::nullopt;
   if (tag == kInquiryTag) {
     const Inquiry inquiry{in.id<FolderId>()};
     if (!in.finished() || inquiry.from == FolderId()) return std::nullopt;

@@ -5,6 +5,7 @@
 #include "node/identity/folders.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +25,12 @@ struct Inquiry {
   FolderId from;
 };
 
+/// The host's note to its own core: the sender has connected, and the flags do not name it.
+struct Knock {};
+
+/// Nodes that have not said that they are empty. Each has the number of nodes that passed its name on.
+using Awaited = std::map<NodeId, std::uint8_t>;
+
 /// The answer to an inquiry.
 struct Introduction {
   enum class Past : std::uint8_t {
@@ -38,13 +45,15 @@ struct Introduction {
   bool has_leader = false;
   Folders founders;      ///< the cluster's first voters
   bool is_lost = false;  ///< the name of the node that has asked votes with another folder
+  Awaited awaited = {};  ///< by a sender that is empty
 };
 
-using Parcel = std::variant<Envelope, Inquiry, Introduction>;
+using Parcel = std::variant<Envelope, Inquiry, Introduction, Knock>;
 
 [[nodiscard]] Bytes seal(ClusterId cluster, FolderId from, FolderId to, Bytes body);
 [[nodiscard]] Bytes encode(const Inquiry& inquiry);
 [[nodiscard]] Bytes encode(const Introduction& introduction);
+[[nodiscard]] Bytes encode(const Knock& knock);
 /// None: the payload is malformed. An envelope's body points into `payload`, and is not checked.
 [[nodiscard]] std::optional<Parcel> decode_parcel(std::string_view payload);
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace ordeal {
@@ -13,6 +14,9 @@ namespace {
 /// Rounds of inquiries for which an answer counts. Peers that were emptied and repaired one after the other
 /// must not add up to a first start.
 constexpr std::uint64_t kAnswerRounds = 10;
+/// How often the name of an awaited node is passed on. Without a limit, two nodes would repeat it to each
+/// other for ever, even after that node has answered.
+constexpr std::uint8_t kHopsMax = 16;
 constexpr Duration kGreetEvery = seconds(1);
 
 FolderId random_folder(Rng& rng) {
@@ -136,6 +140,7 @@ Identity::Heard Identity::hear(NodeId from, const Envelope& envelope) {
 
 Identity::Heard Identity::hear(NodeId from, const Inquiry& inquiry) {
   inquiries_.emplace_back(from, inquiry.from);
+  seen_empty_.insert(from);
   return {.is_other_folder = note_folder(from, inquiry.from)};
 }
 
@@ -146,7 +151,8 @@ Identity::Heard Identity::hear(NodeId from, const Introduction& introduction) {
     empty_peers_.erase(from);
   } else {
     members_.erase(from);
-    empty_peers_[from] = {introduction.from, round_};
+    seen_empty_.insert(from);
+    empty_peers_[from] = {introduction.from, round_, introduction.awaited};
   }
   if (introduction.past == Introduction::Past::kNone) return {};
   knows_of_cluster_ = true;
@@ -158,19 +164,33 @@ Identity::Heard Identity::hear(NodeId from, const Introduction& introduction) {
   return {};
 }
 
+Identity::Heard Identity::hear(NodeId from, const Knock& /*knock*/) {
+  knocked_.insert(from);
+  if (!has_cluster()) members_.insert(from);
+  return {};
+}
+
 // --- Entering a cluster -----------------------------------------------------------------------------------
 
-std::vector<NodeId> Identity::awaited_peers() const {
-  std::vector<NodeId> awaited = config_.peers;
-  // The flags may be older than the cluster's members.
-  for (const NodeId node : members_) {
-    if (std::ranges::count(awaited, node) == 0) awaited.push_back(node);
+bool Identity::is_empty(NodeId node) const {
+  const auto peer = empty_peers_.find(node);
+  return peer != empty_peers_.end() && round_ - peer->second.round <= kAnswerRounds;
+}
+
+/// The flags may be older than the cluster's members, so every node counts that any empty node knows of.
+Awaited Identity::awaited_peers() const {
+  Awaited awaited;
+  for (const NodeId node : config_.peers) awaited[node] = 0;
+  for (const NodeId node : members_) awaited[node] = 0;
+  for (const auto& [teller, peer] : empty_peers_) {
+    for (const auto& [node, hops] : peer.awaited) {
+      if (!is_empty(teller) || hops >= kHopsMax) continue;
+      std::uint8_t& least = awaited.try_emplace(node, kHopsMax).first->second;
+      least = std::min<std::uint8_t>(least, hops + 1);
+    }
   }
-  std::erase_if(awaited, [this](NodeId node) {
-    const auto peer = empty_peers_.find(node);
-    return node == config_.self ||
-           (peer != empty_peers_.end() && round_ - peer->second.round <= kAnswerRounds);
-  });
+  std::erase_if(awaited,
+                [this](const auto& each) { return each.first == config_.self || is_empty(each.first); });
   return awaited;
 }
 
@@ -238,7 +258,8 @@ void Identity::send(MonotonicTime now, const Outlook& outlook, Output& out) {
                               record_.cluster.value_or(ClusterId()),
                               outlook.has_leader,
                               record_.founders,
-                              has_cluster() && outlook.is_lost(node)};
+                              has_cluster() && outlook.is_lost(node),
+                              past == Past::kNone ? awaited_peers() : Awaited()};
     out.sends.push_back({node, encode(answer), written_});
   }
   inquiries_.clear();
@@ -250,20 +271,25 @@ void Identity::send(MonotonicTime now, const Outlook& outlook, Output& out) {
     // A member that joined later may be missing from this node's flags.
     std::set<NodeId> asked(config_.peers.begin(), config_.peers.end());
     for (const auto& [node, folder] : heard_) asked.insert(node);
+    asked.insert_range(members_);
     asked.erase(config_.self);
     for (const NodeId node : asked) out.sends.push_back({node, encode(Inquiry{record_.folder}), written_});
   }
   out.next_wake = std::min(out.next_wake, *asked_at_ + config_.ask_every);
 }
 
-/// A cluster that a command has made sends nothing to its peers. If each of them got such a command, each
-/// would serve its own history unnoticed.
+/// A cluster sends nothing to nodes that are not its members, so two clusters could serve unnoticed. That
+/// happens if several nodes got a command that founds one, or if old flags have founded a second.
 void Identity::look_for_strangers(MonotonicTime now, Output& out) {
-  if (record_.founders.size() != 1 || (asked_at_ && now < *asked_at_ + kGreetEvery)) return;
+  if (asked_at_ && now < *asked_at_ + kGreetEvery) return;
   asked_at_ = now;
-  for (const NodeId node : config_.peers) {
-    if (node != config_.self && !heard_.contains(node)) out.sends.push_back({node, seal(node, {}), written_});
-  }
+  std::set<NodeId> greeted;
+  if (record_.founders.size() == 1) greeted.insert_range(config_.peers);
+  // A cluster with the id 0 would take its own greeting for a malformed message.
+  if (record_.cluster != ClusterId()) greeted.insert_range(knocked_);
+  std::erase_if(greeted, [this](NodeId node) { return node == config_.self || heard_.contains(node); });
+  greeted.insert_range(strangers_);
+  for (const NodeId node : greeted) out.sends.push_back({node, seal(node, {}), written_});
 }
 
 std::string Identity::advice_on_flags(const std::vector<NodeId>& voters) const {
@@ -285,12 +311,12 @@ std::string Identity::advice(const std::vector<NodeId>& voters, const Folders& f
         names_of(strangers_));
   }
   if (!has_cluster() && !knows_of_cluster_) {
-    const std::vector<NodeId> awaited = awaited_peers();
+    const Awaited awaited = awaited_peers();
     if (awaited.empty()) return "This node is empty, and waits for a cluster to be founded.";
     return fmt::format(
         "This node is empty, and waits for an answer from {}. Start all peers. If that is not possible, run "
         "`ordeal-node continue` on a node that has data, or `ordeal-node init` for a new cluster.",
-        names_of(awaited));
+        names_of(std::views::keys(awaited)));
   }
   if (has_leader) {
     if (!is_recovering()) return advice_on_flags(voters);
@@ -299,8 +325,12 @@ std::string Identity::advice(const std::vector<NodeId>& voters, const Folders& f
   }
   std::set<NodeId> lost;
   if (is_recovering()) lost.insert(config_.self);
+  for (const NodeId voter : config_.voters) {
+    if (!has_cluster() && is_empty(voter)) lost.insert(voter);
+  }
   for (const NodeId voter : voters) {
-    if (is_intact() && !counts(folders, voter)) lost.insert(voter);
+    // The folders that a recovering node knows may be out of date.
+    if ((is_intact() || seen_empty_.contains(voter)) && !counts(folders, voter)) lost.insert(voter);
   }
   if (lost.empty()) return {};
   return fmt::format(

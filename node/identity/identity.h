@@ -116,6 +116,7 @@ class Identity {
   struct EmptyPeer {
     FolderId folder;
     std::uint64_t round = 0;  ///< of this node's inquiries, when it came
+    Awaited awaited;
   };
 
   Identity(IdentityConfig config, Record record, bool is_stored);
@@ -124,7 +125,9 @@ class Identity {
   [[nodiscard]] Heard hear(NodeId from, const Envelope& envelope);
   [[nodiscard]] Heard hear(NodeId from, const Inquiry& inquiry);
   [[nodiscard]] Heard hear(NodeId from, const Introduction& introduction);
-  [[nodiscard]] std::vector<NodeId> awaited_peers() const;
+  [[nodiscard]] Heard hear(NodeId from, const Knock& knock);
+  [[nodiscard]] bool is_empty(NodeId node) const;
+  [[nodiscard]] Awaited awaited_peers() const;
   [[nodiscard]] bool may_found() const;
   void found();
   void move_to(Stage stage);
@@ -141,13 +144,15 @@ class Identity {
 
   std::map<NodeId, FolderId> heard_;
   std::set<NodeId> strangers_;                          ///< whose last message was of another cluster
+  std::set<NodeId> seen_empty_;                         ///< since this node started
+  std::set<NodeId> knocked_;                            ///< only grows
   std::vector<std::pair<NodeId, FolderId>> inquiries_;  ///< of this step
   std::vector<Event> events_;                           ///< of this step
 
   // While it has no cluster.
   bool knows_of_cluster_;
   bool is_told_lost_ = false;
-  std::set<NodeId> members_;  ///< whose last message was of a cluster
+  std::set<NodeId> members_;  ///< whose last message was of a cluster, or a knock
   std::map<NodeId, EmptyPeer> empty_peers_;
   std::optional<Introduction> invitation_;
   std::uint64_t round_ = 0;

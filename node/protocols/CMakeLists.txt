@@ -1,8 +1,8 @@
 set(rows crdt_row.cc multipaxos_row.cc quorum_row.cc raft_row.cc redlock_row.cc service_row.cc sharded_row.cc single_copy_row.cc
          tendermint_row.cc)
 ordeal_library(protocols
-  HEADERS catalog.h rows.h setting_rules.h settings.h twin_settings.h
-  SOURCES catalog.cc setting_rules.cc settings.cc twin_settings.cc ${rows}
+  HEADERS catalog.h knock.h rows.h setting_rules.h settings.h twin_settings.h
+  SOURCES catalog.cc knock.cc setting_rules.cc settings.cc twin_settings.cc ${rows}
   DEPS ordeal::common ordeal::node_contract
   PRIVATE_DEPS ordeal::crdt ordeal::identity ordeal::kv ordeal::multipaxos ordeal::quorum ordeal::raft ordeal::redlock ordeal::service ordeal::sharded
                ordeal::single_copy ordeal::tendermint fmt::fmt)

@@ -46,6 +46,7 @@ std::optional<MessageWords> read_payload(const ProtocolRow& row, std::string_vie
   }
   if (const auto* introduction = std::get_if<Introduction>(&*parcel))
     return MessageWords{"introduction", "introduction", to_text(*introduction)};
+  if (std::holds_alternative<Knock>(*parcel)) return std::nullopt;  // It never leaves its node.
   return MessageWords{"inquiry", "inquiry", "the sender is empty, and asks whether there is a cluster"};
 }
 

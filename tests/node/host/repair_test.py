@@ -32,6 +32,7 @@ class Nodes(unittest.TestCase):
     """Three nodes, of which none runs yet."""
     protocol = ""
     flags = ()
+    peers = (1, 2, 3)
 
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -43,7 +44,7 @@ class Nodes(unittest.TestCase):
         words = [os.environ["ORDEAL_NODE"], "--id", f"n{n}", "--cluster", "test", "--data", str(self.data(n)),
                  "--protocol", self.protocol, "--listen", self.address(n),
                  "--peer-listen", self.address(n + 3)]
-        for peer in 1, 2, 3:
+        for peer in self.peers:
             words += ["--peer", f"n{peer}={self.address(peer + 3)}/{self.address(peer)}"]
         return [*words, *self.flags, *more]
 
@@ -229,6 +230,29 @@ class Raft(LogProtocol, Nodes):
         self.assertEqual({self.get(2, key) for key in range(100)}, {"v" * 1000})
         self.await_repair(2)
 
+    def test_emptied_nodes_find_a_member_that_their_flags_leave_out(self):
+        self.fill(1)
+        self.until(lambda: any(self.ask(n, "POST", "/v1/members", {"voters": ["n3"]})[0] == 200
+                               for n in (1, 2, 3)))
+        self.until(lambda: [self.status(3)[key] for key in ("role", "voters")] == ["leader", ["n3"]])
+        self.put(3, "later")
+        self.wipe(1, 2)
+        self.peers = 1, 2
+        self.start(1)
+        self.until(lambda: self.status(1).get("recovering"))
+        self.start(2)
+        self.served(3, "POST", "/v1/members", {"voters": ["n1", "n2", "n3"]})
+        self.assertEqual(self.get(2, "later"), "v")
+
+    def test_a_backup_says_why_it_waits(self):
+        self.start(1)
+        self.until(lambda: self.status(1))
+        command = self.command(1, "backup", self.address(1), str(self.folder / "backup"))
+        with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as backup:
+            said = backup.stderr.readline()
+            backup.kill()
+        self.assertIn("cannot answer yet", said)
+
     def test_commands_refuse_what_would_lose_data(self):
         self.run_command(1, "init")
         self.start(1)
@@ -274,6 +298,18 @@ class Crdt(Nodes):
         self.until(lambda: "removed for good" in self.status(3).get("advice", ""))
         self.assertEqual(self.ask(3, "PUT", "/v1/kv/x", "1")[0], 503)
         self.assertIsNone(self.get(2, 0))
+
+    def test_a_removed_node_that_returns_empty_loses_no_write(self):
+        self.start(1)
+        self.served(1, "POST", "/v1/members", {"voters": ["n1"]})
+        self.put(1, "synced")
+        self.kill(1)
+        self.start(3)
+        self.put(3, "late")
+        self.peers = (1,)
+        self.start(1)
+        self.until(lambda: "Stop it" in self.status(3).get("advice", ""))
+        self.assertEqual(self.get(1, "late"), "v")
 
 
 class Redlock(Nodes):

@@ -244,6 +244,65 @@ TYPED_TEST(Repair, AnEmptyNodeWithOldFlagsWaitsForAMemberThatHasSpoken) {
   EXPECT_THAT(this->status(1).advice, HasSubstr("waits for an answer from n4"));
 }
 
+TYPED_TEST(Repair, AnEmptyNodeWithOldFlagsWaitsForAMemberThatOthersName) {
+  auto& cluster = this->found(4);
+  // n1 names n2, n2 names n3, and only n3 names n4, which has data and is down.
+  cluster.kill(4);
+  for (const std::uint32_t node : {1, 2, 3}) {
+    auto& config = cluster.host(node).config;
+    config.peers.resize(node + 1);
+    config.voters = config.peers;
+    cluster.wipe(node);
+  }
+  cluster.elapse(kAWhile);
+  EXPECT_EQ(cluster.leader(), nullptr);
+  EXPECT_THAT(this->status(1).advice, HasSubstr("waits for an answer from n4"));
+
+  cluster.wipe(4);
+  cluster.elapse(kAWhile);
+  EXPECT_NE(cluster.leader(), nullptr);
+}
+
+TYPED_TEST(Repair, AnEmptyNodeWithOldFlagsWaitsForANodeThatHasConnectedToAPeer) {
+  auto& cluster = this->start();
+  cluster.step(3, {PeerMessage{NodeId(4), encode(Knock())}});
+  cluster.elapse(kAWhile);
+  EXPECT_EQ(cluster.leader(), nullptr);
+  EXPECT_THAT(this->status(1).advice, HasSubstr("waits for an answer from n4"));
+}
+
+TYPED_TEST(Repair, ASecondClusterFromOldFlagsNeverMixesWithTheFirst) {
+  auto& cluster = this->found();
+  ASSERT_TRUE(cluster.change(1, {3}).ok());
+  cluster.elapse(kAWhile);
+  cluster.kill(3);
+  for (const std::uint32_t node : {1, 2}) {
+    auto& config = cluster.host(node).config;
+    config.voters = config.peers = {NodeId(1), NodeId(2)};
+    cluster.wipe(node);
+  }
+  cluster.elapse(kAWhile);
+  cluster.restart(3);
+  cluster.step(1, {PeerMessage{NodeId(3), encode(Knock())}});
+  cluster.elapse(kAWhile);
+  for (const std::uint32_t node : {1, 3})
+    EXPECT_THAT(this->status(node).advice, HasSubstr("another cluster")) << node;
+
+  ASSERT_TRUE(cluster.change(3, {1, 2, 3}).ok());
+  cluster.elapse(kAWhile);
+  EXPECT_TRUE(this->write(1, "second"));
+  EXPECT_TRUE(this->write(3, "first"));
+  EXPECT_FALSE(this->has(3, "second") || this->has(1, "first") || this->has(2, "first"));
+}
+
+TYPED_TEST(Repair, AnEmptyNodeNamesTheOthersThatAreEmpty) {
+  auto& cluster = this->found();
+  cluster.wipe(1);
+  cluster.wipe(2);
+  cluster.elapse(kAWhile);
+  EXPECT_THAT(this->status(1).advice, HasSubstr("have lost their data: n1, n2."));
+}
+
 TYPED_TEST(Repair, AVoterThatWasOnceALearnerIsRepairedOnlyWhenItVotes) {
   auto& cluster = this->found();
   for (auto& [id, host] : cluster.hosts()) host.config.snapshot_every = 1000;
