@@ -1,4 +1,4 @@
-ordeal_library(shim HEADERS clocks.h durable_size.h find_library.h linkage.h record.h)
+ordeal_library(shim HEADERS clocks.h deadlines.h durable_size.h find_library.h linkage.h record.h)
 
 # Preloaded into any program, so it brings nothing along but the C library. A sanitizer's own library must come first in a
 # program, so there is none in such a build, and agents say that they cannot do these faults.

@@ -2,6 +2,7 @@
 // they end when they should, and a program that then asks for the time finds what the false clock says.
 
 #include "nemesis/shim/clocks.h"
+#include "nemesis/shim/deadlines.h"
 #include "nemesis/shim/library.h"
 
 #include <errno.h>
@@ -13,6 +14,7 @@
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/uio.h>
+#include <threads.h>
 #include <unistd.h>
 
 namespace ordeal::shim {
@@ -21,8 +23,7 @@ namespace {
 constexpr std::int64_t kSecond = 1'000'000'000;
 /// A wait looks again after so long whether the clocks have been changed meanwhile.
 constexpr std::int64_t kLookAgain = kSecond / 20;
-/// Seconds since 1970 are more, seconds since a machine's start are fewer.
-constexpr std::int64_t kOldestWallTime = 500'000'000 * kSecond;
+constexpr std::int64_t kOldestWallTime = kOldestWallSecond * kSecond;
 
 timespec to_timespec(std::int64_t ns) {
   std::int64_t seconds = ns / kSecond;
@@ -36,9 +37,6 @@ std::int64_t from_timespec(const timespec& time) {
   return least(time.tv_sec, 4 * kSecond) * kSecond + time.tv_nsec;
 }
 
-bool is_wall(clockid_t clock) {
-  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-}
 bool is_steady(clockid_t clock) {
   return clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_MONOTONIC_RAW ||
          clock == CLOCK_BOOTTIME;
@@ -104,6 +102,58 @@ int wait_with_errno(const timespec& deadline, bool wall, bool may_wake_early, Wa
   return error == 0 ? 0 : -1;
 }
 
+std::int64_t wall_error() {
+  Clocks clocks;
+  return read_clocks(clocks) ? wall_error_at(clocks, true_time(CLOCK_MONOTONIC)) : 0;
+}
+
+/// Moves only a time of the wall clock, which its size tells from the others.
+itimerspec true_wall_setting(const itimerspec& wanted) {
+  if (wanted.it_value.tv_sec <= kOldestWallSecond) return wanted;
+  return {wanted.it_interval, true_wall_time(wanted.it_value, wall_error())};
+}
+
+/// Makes a system call, with its time of the wall clock moved if it has one.
+[[maybe_unused]] long call_by_true_clock(long number, const long (&words)[6]) {
+  std::uint64_t passed[6];
+  for (int i = 0; i < 6; ++i) passed[i] = static_cast<std::uint64_t>(words[i]);
+  const auto [position, sets_timer] = wall_deadline_of(static_cast<std::uint64_t>(number), passed);
+  itimerspec moved{};
+  if (position != DeadlineArgument::kNone && passed[position] != 0 && wall_error() != 0) {
+    // NOLINTBEGIN(performance-no-int-to-ptr): the caller passed a pointer.
+    if (sets_timer) {
+      moved = true_wall_setting(*reinterpret_cast<const itimerspec*>(passed[position]));
+      passed[position] = reinterpret_cast<std::uint64_t>(&moved);
+    } else {
+      moved.it_value = true_wall_time(*reinterpret_cast<const timespec*>(passed[position]), wall_error());
+      passed[position] = reinterpret_cast<std::uint64_t>(&moved.it_value);
+    }
+    // NOLINTEND(performance-no-int-to-ptr)
+  }
+  const auto word = [&](int i) { return static_cast<long>(passed[i]); };
+  return raw_syscall(number, word(0), word(1), word(2), word(3), word(4), word(5));
+}
+
+/// Before 2.34 glibc has the function in librt, which RTLD_NEXT does not search if only a plugin has loaded
+/// it.
+template <class Function>
+Function* next_of_librt(const char* name, const char* version = nullptr) {
+  if (auto* const next = next_function<Function>(name, version)) return next;
+  void* const library = dlopen("librt.so.1", RTLD_LAZY);
+  return library == nullptr ? nullptr : reinterpret_cast<Function*>(dlsym(library, name));
+}
+
+/// For the functions of threads.h, which have their own codes.
+template <class Wait>
+int wait_with_thread_code(const timespec& deadline, bool may_wake_early, Wait wait) {
+  static_assert(thrd_success == 0);
+  const int code = wait_in_steps(deadline, true, may_wake_early, [&](const timespec& until) {
+    const int result = wait(until);
+    return result == thrd_timedout ? ETIMEDOUT : result;
+  });
+  return code == ETIMEDOUT ? thrd_timedout : code;
+}
+
 }  // namespace
 }  // namespace ordeal::shim
 
@@ -112,6 +162,10 @@ using namespace ordeal::shim;
 ORDEAL_HOOK int clock_gettime(clockid_t clock, timespec* time) noexcept {
   if (!is_wall(clock) && !is_steady(clock))
     return static_cast<int>(raw_syscall(SYS_clock_gettime, clock, reinterpret_cast<long>(time)));
+  // A machine without a hardware clock lacks this one.
+  if (clock == CLOCK_REALTIME_ALARM &&
+      raw_syscall(SYS_clock_gettime, clock, reinterpret_cast<long>(time)) != 0)
+    return -1;
   std::int64_t now = true_time(clock);
   Clocks clocks;
   if (read_clocks(clocks)) now = is_wall(clock) ? false_wall(now, clocks) : false_steady(now, clocks);
@@ -205,6 +259,47 @@ ORDEAL_HOOK int pthread_clockjoin_np(pthread_t thread, void** result, clockid_t 
                        [&](const timespec& until) { return next(thread, result, clock, &until); });
 }
 
+ORDEAL_HOOK int pthread_timedjoin_np(pthread_t thread, void** result, const timespec* deadline) {
+  static auto* const next = next_function<int(pthread_t, void**, const timespec*)>("pthread_timedjoin_np");
+  if (deadline == nullptr) return next(thread, result, nullptr);
+  return wait_in_steps(*deadline, true, false,
+                       [&](const timespec& until) { return next(thread, result, &until); });
+}
+
+ORDEAL_HOOK int mtx_timedlock(mtx_t* mutex, const timespec* deadline) {
+  static auto* const next = next_function<int(mtx_t*, const timespec*)>("mtx_timedlock");
+  return wait_with_thread_code(*deadline, false, [&](const timespec& until) { return next(mutex, &until); });
+}
+
+ORDEAL_HOOK int cnd_timedwait(cnd_t* condition, mtx_t* mutex, const timespec* deadline) {
+  static auto* const next = next_function<int(cnd_t*, mtx_t*, const timespec*)>("cnd_timedwait");
+  return wait_with_thread_code(*deadline, true,
+                               [&](const timespec& until) { return next(condition, mutex, &until); });
+}
+
+// Not as mqueue.h declares these two, because it forbids the null deadline that the kernel allows.
+ORDEAL_HOOK int mq_timedsend(int queue, const char* message, size_t size, unsigned priority,
+                             const timespec* deadline) {
+  static auto* const next =
+      next_of_librt<int(int, const char*, size_t, unsigned, const timespec*)>("mq_timedsend");
+  if (deadline == nullptr) return next(queue, message, size, priority, nullptr);
+  return wait_with_errno(*deadline, true, false,
+                         [&](const timespec& until) { return next(queue, message, size, priority, &until); });
+}
+
+ORDEAL_HOOK ssize_t mq_timedreceive(int queue, char* message, size_t room, unsigned* priority,
+                                    const timespec* deadline) {
+  static auto* const next =
+      next_of_librt<ssize_t(int, char*, size_t, unsigned*, const timespec*)>("mq_timedreceive");
+  if (deadline == nullptr) return next(queue, message, room, priority, nullptr);
+  ssize_t size = -1;
+  wait_with_errno(*deadline, true, false, [&](const timespec& until) {
+    size = next(queue, message, room, priority, &until);
+    return size < 0 ? -1 : 0;
+  });
+  return size;
+}
+
 #if defined(ORDEAL_HOOKS_SYSCALL)
 // Rust's standard library and libstdc++ wait on futexes this way, and some stores sync this way.
 ORDEAL_HOOK long syscall(long number, ...) noexcept {
@@ -232,7 +327,7 @@ ORDEAL_HOOK long syscall(long number, ...) noexcept {
                            });
   }
   // NOLINTEND(performance-no-int-to-ptr)
-  return raw_syscall(number, a, b, c, d, e, f);
+  return call_by_true_clock(number, words);
 }
 #endif
 
@@ -241,6 +336,11 @@ ORDEAL_HOOK int clock_nanosleep(clockid_t clock, int flags, const timespec* leng
   static Function* const next = next_function<Function>("clock_nanosleep");
   Clocks clocks;
   if ((flags & TIMER_ABSTIME) == 0 || !read_clocks(clocks)) return next(clock, flags, length, left);
+  if (!is_wall(clock) && !is_steady(clock)) return next(clock, flags, length, left);
+  if (clock == CLOCK_TAI) {  // The steps are times of CLOCK_REALTIME, from which this clock differs.
+    const timespec until = true_wall_time(*length, wall_error());
+    return next(clock, flags, &until, left);
+  }
   // A sleep that reaches its end is what others call a time-out.
   const int end = wait_in_steps(*length, is_wall(clock), false, [&](const timespec& until) {
     const int error = next(clock, flags, &until, nullptr);
@@ -259,5 +359,14 @@ ORDEAL_HOOK int timerfd_settime(int timer, int flags, const itimerspec* wanted, 
   itimerspec moved = *wanted;
   const std::int64_t due = true_deadline(deadline, deadline > kOldestWallTime, clocks);
   moved.it_value = to_timespec(due > 0 ? due : 1);  // zero would switch the timer off
+  return next(timer, flags, &moved, before);
+}
+
+ORDEAL_HOOK int timer_settime(timer_t timer, int flags, const itimerspec* wanted,
+                              itimerspec* before) noexcept {
+  using Function = int(timer_t, int, const itimerspec*, itimerspec*);
+  static Function* const next = next_of_librt<Function>("timer_settime", "GLIBC_2.3.3");
+  if ((flags & TIMER_ABSTIME) == 0 || wanted == nullptr) return next(timer, flags, wanted, before);
+  const itimerspec moved = true_wall_setting(*wanted);
   return next(timer, flags, &moved, before);
 }

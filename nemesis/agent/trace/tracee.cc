@@ -1,6 +1,7 @@
 #include "nemesis/agent/trace/tracee.h"
 
 #include "nemesis/agent/proc.h"
+#include "nemesis/shim/deadlines.h"
 #include "os/clocks.h"
 #include "os/fd.h"
 #include "os/linux_abi.h"
@@ -18,7 +19,6 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
-#include <limits>
 #include <optional>
 #include <string>
 #include <vector>
@@ -232,9 +232,8 @@ void Tracee::called(pid_t thread, const Judge& judge) {
     SystemCall call{info.entry.nr, {}, info.instruction_pointer};
     std::copy(std::begin(info.entry.args), std::end(info.entry.args), call.arguments.begin());
     verdict = judge(call);
-    if (const auto argument = verdict.deadline)
-      move_deadline(thread, {*argument, call.arguments.at(*argument)}, info.stack_pointer,
-                    verdict.earlier_by);
+    if (const auto& deadline = verdict.deadline)
+      move_deadline(thread, *deadline, call.arguments.at(deadline->argument), info.stack_pointer);
   }
   if (verdict.delay > Duration()) {
     held_[thread] = {os::monotonic_now() + verdict.delay, verdict.error};
@@ -245,20 +244,20 @@ void Tracee::called(pid_t thread, const Judge& judge) {
 }
 
 /// The kernel gets a copy, because other threads may read or change the program's own during the wait.
-void Tracee::move_deadline(pid_t thread, MovedDeadline own, std::uint64_t stack, Duration earlier_by) {
-  constexpr std::int64_t kSecond = 1'000'000'000;
+void Tracee::move_deadline(pid_t thread, const CallDeadline& deadline, std::uint64_t address,
+                           std::uint64_t stack) {
   constexpr std::uint64_t kRedZone = 128;
-  const auto time = read_time(thread, own.address);
-  // The kernel refuses the first kinds, and the last stands for no limit.
-  if (!time || time->tv_sec < 0 || time->tv_nsec < 0 || time->tv_nsec >= kSecond ||
-      time->tv_sec > std::numeric_limits<std::uint32_t>::max())
-    return;
-  const std::int64_t due =
-      std::max<std::int64_t>(time->tv_sec * kSecond + time->tv_nsec - earlier_by.ns(), 1);
-  const std::uint64_t copy = stack - kRedZone - sizeof(timespec);
-  if (!write_time(thread, copy, {due / kSecond, due % kSecond})) return;
-  moved_[thread] = own;
-  set_argument(thread, own.argument, copy);
+  const std::uint64_t offset = deadline.sets_timer ? offsetof(itimerspec, it_value) : 0;
+  const std::uint64_t copy = stack - kRedZone - sizeof(itimerspec);
+  const auto time = read_time(thread, address + offset);
+  if (!time || time->tv_sec < deadline.second_min) return;
+  if (deadline.sets_timer) {
+    const auto interval = read_time(thread, address);
+    if (!interval || !write_time(thread, copy, *interval)) return;
+  }
+  if (!write_time(thread, copy + offset, shim::true_wall_time(*time, deadline.earlier_by.ns()))) return;
+  moved_[thread] = {deadline.argument, address};
+  set_argument(thread, deadline.argument, copy);
 }
 
 void Tracee::restore_deadline(pid_t thread) {

@@ -24,13 +24,19 @@ struct SystemCall {
   std::uint64_t address = 0;  ///< of the instruction after it
 };
 
-/// What becomes of it.
+/// A time among its arguments, which the kernel must read as earlier.
+struct CallDeadline {
+  std::size_t argument = 0;  ///< that points to a timespec, or to a timer's itimerspec
+  bool sets_timer = false;
+  Duration earlier_by;
+  std::int64_t second_min = 0;  ///< an earlier time stays as it is
+};
+
+/// What becomes of the call.
 struct CallVerdict {
   Duration delay;  ///< it waits for so long first
   int error = 0;   ///< it fails with this and does nothing; 0: it is let through
-  /// Which argument points to a timespec that the kernel must read as earlier by `earlier_by`.
-  std::optional<std::size_t> deadline{};
-  Duration earlier_by{};
+  std::optional<CallDeadline> deadline{};
 };
 
 /// Whether CallVerdict::error has an effect on this architecture.
@@ -81,7 +87,7 @@ class Tracee {
   void called(pid_t thread, const Judge& judge);
   void release_due(MonotonicTime now);
   void end_call(pid_t thread, int error);
-  void move_deadline(pid_t thread, MovedDeadline own, std::uint64_t stack, Duration earlier_by);
+  void move_deadline(pid_t thread, const CallDeadline& deadline, std::uint64_t address, std::uint64_t stack);
   void restore_deadline(pid_t thread);
 
   pid_t process_;

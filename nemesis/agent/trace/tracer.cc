@@ -7,12 +7,12 @@
 #include "nemesis/agent/trace/vdso.h"
 #include "nemesis/agent/wait.h"
 #include "nemesis/shim/clocks.h"
+#include "nemesis/shim/deadlines.h"
 #include "nemesis/shim/linkage.h"
 #include "os/clocks.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <linux/futex.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -23,6 +23,7 @@
 #include <charconv>
 #include <climits>
 #include <cstring>
+#include <fstream>
 #include <functional>
 #include <optional>
 #include <string>
@@ -64,20 +65,35 @@ CallKind kind_of_call(std::uint64_t number) {
   }
 }
 
-/// Which argument points to the time of the wall clock until which the call waits.
-std::optional<std::size_t> wall_deadline_of(const SystemCall& call) {
-  const auto& arguments = call.arguments;
-  if (call.number == SYS_clock_nanosleep && arguments[0] == CLOCK_REALTIME &&
-      (arguments[1] & TIMER_ABSTIME) != 0)
-    return 2;
-  if (call.number == SYS_mq_timedsend || call.number == SYS_mq_timedreceive) return 4;
-  if (call.number != SYS_futex) return std::nullopt;
-  const auto operation = static_cast<int>(arguments[1]);
-  const int command = operation & FUTEX_CMD_MASK;
-  // A plain wait takes a length of time, whichever clock it names.
-  if (command == FUTEX_LOCK_PI || ((operation & FUTEX_CLOCK_REALTIME) != 0 && command != FUTEX_WAIT))
-    return 3;
+/// The clock of the timer that the call sets. None: the kernel does not tell it.
+std::optional<clockid_t> clock_of_timer(pid_t process, const SystemCall& call) {
+  const auto timer = static_cast<std::int32_t>(call.arguments[0]);
+  const bool is_file = call.number == SYS_timerfd_settime;
+  std::ifstream lines(is_file ? fmt::format("/proc/{}/fdinfo/{}", process, timer)
+                              : fmt::format("/proc/{}/timers", process));
+  const std::string heading = fmt::format("ID: {}", timer);
+  const std::string_view label = is_file ? "clockid: " : "ClockID: ";
+  bool is_reached = is_file;
+  for (std::string line; std::getline(lines, line);) {
+    is_reached = is_reached || line == heading;
+    if (!is_reached || !line.starts_with(label)) continue;
+    clockid_t clock = 0;
+    if (std::from_chars(line.data() + label.size(), line.data() + line.size(), clock).ec == std::errc())
+      return clock;
+  }
   return std::nullopt;
+}
+
+/// None: the call takes no time of the wall clock, which is `error` ahead.
+std::optional<CallDeadline> deadline_to_move(pid_t process, const SystemCall& call, Duration error) {
+  const auto [position, sets_timer] = shim::wall_deadline_of(call.number, call.arguments.data());
+  if (position == shim::DeadlineArgument::kNone) return std::nullopt;
+  CallDeadline deadline{static_cast<std::size_t>(position), sets_timer, error};
+  if (!sets_timer) return deadline;
+  const std::optional<clockid_t> clock = clock_of_timer(process, call);
+  if (clock && !shim::is_wall(*clock)) return std::nullopt;
+  if (!clock) deadline.second_min = shim::kOldestWallSecond;
+  return deadline;
 }
 
 void count_one(std::atomic<std::uint64_t>& counter) {
@@ -183,7 +199,9 @@ class Tracer {
       see_clock(call);
       return {};
     }
-    if (error_ != 0 && wall_deadline_of(call)) return {{}, 0, wall_deadline_of(call), Duration(error_)};
+    if (error_ != 0) {
+      if (const auto deadline = deadline_to_move(process_, call, Duration(error_))) return {{}, 0, deadline};
+    }
     if (kind == CallKind::kOther || !disk_) return {};
     const bool matters = (kind == CallKind::kSync && (disk_->sync_delay > 0 || disk_->sync_fails != 0)) ||
                          (kind == CallKind::kWrite && disk_->full != 0) ||
@@ -217,7 +235,7 @@ class Tracer {
 
   /// Its own clock never asks the kernel: a call from there is one of the code that we have put in its place.
   void see_clock(const SystemCall& call) {
-    const bool wall = call.arguments[0] == CLOCK_REALTIME || call.arguments[0] == CLOCK_REALTIME_COARSE;
+    const bool wall = shim::is_wall(static_cast<clockid_t>(call.arguments[0]));
     if (!wall || !clock_ || !clock_->contains(call.address) || error_ == 0) return;
     shim::Evidence& evidence = record_.evidence();
     evidence.wall_error.store(error_, std::memory_order_relaxed);

@@ -21,7 +21,8 @@
 #if defined(__x86_64__)
 // Each asks the kernel, and adds the error to what it says of the wall clock, unless the time is over. The
 // two numbers behind the code are those that VdsoClock::set writes. Registers are those that a call may
-// change.
+// change. The bits of 0x921 are the clocks of shim::is_wall. The kernel's time() is too short for that code,
+// so ours calls clock_gettime, at a distance that find_vdso_time fills in.
 asm(R"(
 .pushsection .rodata
 .balign 8
@@ -30,11 +31,11 @@ ordeal_clock_gettime:
   syscall
   testl %eax, %eax
   jne 3f
-  testl %edi, %edi
-  je 1f
-  cmpl $5, %edi
-  jne 3f
-1:
+  cmpl $11, %edi
+  ja 3f
+  movl $0x921, %ecx
+  btl %edi, %ecx
+  jnc 3f
   imulq $1000000000, (%rsi), %rax
   addq 8(%rsi), %rax
   cmpq ordeal_clock_gettime_until(%rip), %rax
@@ -85,6 +86,23 @@ ordeal_gettimeofday:
 ordeal_gettimeofday_error: .quad 0
 ordeal_gettimeofday_until: .quad 0
 ordeal_gettimeofday_end:
+
+ordeal_time:
+  pushq %rdi
+  subq $16, %rsp
+  xorl %edi, %edi
+  movq %rsp, %rsi
+  call ordeal_time_called
+ordeal_time_called:
+  popq %rax
+  popq %rdx
+  popq %rdi
+  testq %rdi, %rdi
+  je 1f
+  movq %rax, (%rdi)
+1:
+  ret
+ordeal_time_end:
 .popsection
 )");
 extern "C" {
@@ -94,6 +112,9 @@ extern const char ordeal_clock_gettime_end[];
 extern const char ordeal_gettimeofday[];
 extern const char ordeal_gettimeofday_error[];
 extern const char ordeal_gettimeofday_end[];
+extern const char ordeal_time[];
+extern const char ordeal_time_called[];
+extern const char ordeal_time_end[];
 }
 #endif
 
@@ -105,7 +126,7 @@ struct VdsoFunction {
   std::uint64_t offset = 0;  ///< from the beginning of the vDSO
   std::string ours;          ///< the kernel's code, as long as what replaces it
   std::string replacement;
-  std::size_t error = 0;  ///< where in it the two numbers are
+  std::size_t error = 0;  ///< where in it the two numbers are; its size: it has none
 };
 
 Error no_false_clock(std::string why) {
@@ -127,6 +148,15 @@ std::optional<VdsoFunction> find_vdso_function(const char* name, const char* beg
                       std::string(static_cast<const char*>(found), size), std::string(begin, size),
                       static_cast<std::size_t>(error - begin)};
 }
+
+std::optional<VdsoFunction> find_vdso_time(const VdsoFunction& clock) {
+  auto time = find_vdso_function("__vdso_time", ordeal_time, ordeal_time_end, ordeal_time_end);
+  if (!time) return std::nullopt;
+  const auto after_call = static_cast<std::size_t>(ordeal_time_called - ordeal_time);
+  const auto distance = static_cast<std::int32_t>(clock.offset - (time->offset + after_call));
+  std::memcpy(&time->replacement[after_call - sizeof distance], &distance, sizeof distance);
+  return time;
+}
 #endif
 
 /// Those of this kernel, which is the program's too. Empty: there is no way.
@@ -138,7 +168,9 @@ const std::vector<VdsoFunction>& vdso_functions() {
                                           ordeal_clock_gettime_error, ordeal_clock_gettime_end);
     const auto day = find_vdso_function("__vdso_gettimeofday", ordeal_gettimeofday, ordeal_gettimeofday_error,
                                         ordeal_gettimeofday_end);
-    if (clock && day) found = {*clock, *day};
+    if (!clock || !day) return found;
+    found = {*clock, *day};
+    if (const auto time = find_vdso_time(*clock)) found.push_back(*time);
 #endif
     return found;
   }();
@@ -210,6 +242,7 @@ Status VdsoClock::write_code(bool is_replaced) {
 
 Status VdsoClock::set(Duration error, WallTime until) {
   for (const VdsoFunction& function : vdso_functions()) {
+    if (function.error == function.replacement.size()) continue;
     const std::uint64_t numbers = begin_ + function.offset + function.error;
     const std::int64_t ahead = error.ns();
     const std::int64_t end = until.ns();

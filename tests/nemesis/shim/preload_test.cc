@@ -99,6 +99,22 @@ TEST_F(Preload, ASteadyWaitEndsWhileTheWallClockGoesBack) {
   }
 }
 
+TEST_F(Preload, EveryDeadlineGoesByTheClockThatItNames) {
+  const std::string environment = "LD_PRELOAD=" + shim::find_library(ORDEAL_BINARY_DIR) + " " +
+                                  shim::kRecordVariable + "=" + record_path();
+  // Back first: a wait by the true clock then ends early, and does not take an hour.
+  for (const Duration by : {seconds(-3600), seconds(3600)}) {
+    const std::string said = try_deadlines(environment, "deadline_subject", [&](pid_t) {
+      WantedClocks wanted;
+      wanted.wall_jump = by;
+      wanted.until = os::monotonic_now() + seconds(600);
+      record_->set_clocks(wanted, os::monotonic_now());
+    });
+    record_->set_clocks({}, os::monotonic_now());
+    ASSERT_EQ(said, "done\n") << to_text(by);
+  }
+}
+
 TEST_F(Preload, AStandingClockHoldsUpWaitsButNotTheProgram) {
   next();
   WantedClocks wanted;

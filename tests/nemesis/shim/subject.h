@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
@@ -76,5 +77,22 @@ class Subject {
   FILE* stream_ = nullptr;
   int pid_ = 0;
 };
+
+/// Runs a deadline_subject, which begins after `jump` has changed its clock. Returns what it then prints.
+inline std::string try_deadlines(const std::string& environment, const std::string& program,
+                                 const std::function<void(pid_t)>& jump) {
+  const std::string command = "exec env " + environment + " " + ORDEAL_BINARY_DIR + "/" + program;
+  FILE* const stream = popen(command.c_str(), "re");
+  if (stream == nullptr) return "cannot run " + command;
+  std::string said;
+  if (int pid = 0; std::fscanf(stream, "%d", &pid) == 1 && std::fgetc(stream) == '\n') {
+    jump(pid);
+    kill(pid, SIGUSR1);
+    for (int letter = std::fgetc(stream); letter != EOF; letter = std::fgetc(stream))
+      said += static_cast<char>(letter);
+  }
+  pclose(stream);
+  return said;
+}
 
 }  // namespace ordeal::agent

@@ -100,6 +100,19 @@ TEST_F(TracerTest, WaitsForATimeOfTheWallClockGoByTheFalseOne) {
   record_->set_clocks({}, os::monotonic_now());
 }
 
+TEST_F(TracerTest, EveryDeadlineGoesByTheClockThatItNames) {
+  // Back first: a wait by the true clock then ends early, and does not take an hour.
+  for (const Duration by : {seconds(-3600), seconds(3600)}) {
+    const std::string said = try_deadlines("", "deadline_subject_static", [&](pid_t pid) {
+      jump(by, seconds(600));
+      EXPECT_TRUE(tracer_.start({pid, read_stat(pid)->start_ticks}, path_).ok());
+    });
+    record_->set_clocks({}, os::monotonic_now());
+    tracer_.stop();
+    ASSERT_EQ(said, "done\n") << to_text(by);
+  }
+}
+
 TEST_F(TracerTest, ThreadSurvivesThatASignalTookOutOfTheClock) {
   Subject busy{"SIGNALS=1", "shim_subject_static", folder_.path() + "/other"};
   busy.next();
