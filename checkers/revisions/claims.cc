@@ -106,6 +106,29 @@ std::string claim_text(const Bucket& bucket, const Claim& claim) {
   return fmt::format("{} {} the value of revision {}", key, is ? "has" : "does not have", claim.revision);
 }
 
+std::string showing_text(const Bucket& bucket, const Claim& claim) {
+  return fmt::format("shows that {} at revision {}", claim_text(bucket, claim), claim.at);
+}
+
+void add_before_last(WitnessStep step, std::vector<WitnessStep>& steps) {
+  if (std::ranges::count(steps, step.invoke, &WitnessStep::invoke) == 0)
+    steps.insert(steps.end() - 1, std::move(step));
+}
+
+bool deleted_nothing(const Bucket& bucket, const Call& call, KeyId key) {
+  const auto is_it = [&](const Step& step) { return step.key == key && step.deleted == 0; };
+  return call.outcome == OpType::kOk && std::ranges::any_of(bucket.branch(call, call.held), is_it);
+}
+
+/// Any of those that share a revision may have taken it.
+void add_empty_deletes(const Bucket& bucket, KeyId key, Revision revision, std::vector<WitnessStep>& steps) {
+  constexpr std::size_t kStepsMax = 12;
+  for (CallId id = 0; id < bucket.calls().size() && steps.size() < kStepsMax; ++id) {
+    if (bucket.calls()[id].revision == revision && deleted_nothing(bucket, bucket.calls()[id], key))
+      add_before_last(bucket.bystander(id, miscount_text(bucket, id, key)), steps);
+  }
+}
+
 }  // namespace
 
 void add_condition_claims(const Bucket& bucket, CallId id, bool held, Revision at,
@@ -126,12 +149,45 @@ std::string add_claims(const Bucket& bucket, const ChangeLog& log, CallId id, st
   return ReplyClaims(bucket, log, id, claims).add();
 }
 
-void accuse_claim(const Bucket& bucket, const ChangeLog& log, const Claim& claim, FindingBuilder& builder) {
-  const std::string said = fmt::format("shows that {} at revision {}", claim_text(bucket, claim), claim.at);
+CallId find_miscounted_delete(const Bucket& bucket, const Change* put, Revision until) {
+  if (put_revision(put) == 0) return kNoCall;
+  CallId first = kNoCall;
+  for (CallId id = 0; id < bucket.calls().size(); ++id) {
+    const Call& call = bucket.calls()[id];
+    if (call.revision < put->entry.revision || call.revision > until) continue;
+    if (!deleted_nothing(bucket, call, put->entry.key)) continue;
+    if (first == kNoCall || call.revision < bucket.calls()[first].revision) first = id;
+  }
+  return first;
+}
+
+std::string miscount_text(const Bucket& bucket, CallId id, KeyId key) {
+  return fmt::format("counted no deleted key for {} at revision {}", bucket.key_text(key),
+                     bucket.calls()[id].revision);
+}
+
+void add_obstacles(const Bucket& bucket, std::span<const Claim> obstacles, std::vector<WitnessStep>& steps) {
+  for (const Claim& claim : obstacles) {
+    add_before_last(bucket.bystander(claim.by, showing_text(bucket, claim)), steps);
+    // The search turns back at the first of several replies that say the same.
+    if (claim.holds(0)) add_empty_deletes(bucket, claim.key, claim.at, steps);
+  }
+}
+
+void accuse_claim(const Bucket& bucket, const ChangeLog& log, const Claim& claim,
+                  std::span<const Claim> obstacles, FindingBuilder& builder) {
+  const std::string said = showing_text(bucket, claim);
   const Change* latest = log.latest(claim.key, claim.at);
   std::vector<WitnessStep> steps;
   if (latest != nullptr && latest->told_by != claim.by) steps.push_back(log.source(*latest));
   steps.push_back(bucket.offender(claim.by, said));
+  // This reply may be right. A delete may deny its effect, or claim a revision that another write has taken.
+  if (const CallId id = find_miscounted_delete(bucket, latest, claim.at); id != kNoCall)
+    add_empty_deletes(bucket, claim.key, bucket.calls()[id].revision, steps);
+  for (const Change& change : log.at(claim.revision)) {
+    if (change.acknowledged && change.entry.is_delete()) add_before_last(log.source(change), steps);
+  }
+  add_obstacles(bucket, obstacles, steps);
   accuse(builder, "wrong-reply", std::move(steps),
          fmt::format("a {} {}, but {}", bucket.history().f_text(bucket.calls()[claim.by].row.invoke), said,
                      latest == nullptr ? "nothing had written the key by then"

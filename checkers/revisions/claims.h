@@ -33,7 +33,18 @@ void add_condition_claims(const Bucket& bucket, CallId id, bool held, Revision a
 [[nodiscard]] std::string add_claims(const Bucket& bucket, const ChangeLog& log, CallId id,
                                      std::vector<Claim>& claims);
 
+/// The first delete of the key from this put up to the revision `until` that was answered with a count of 0.
+/// kNoCall: there is none, or `put` is null or a delete.
+[[nodiscard]] CallId find_miscounted_delete(const Bucket& bucket, const Change* put, Revision until);
+/// What that delete did, for a witness.
+[[nodiscard]] std::string miscount_text(const Bucket& bucket, CallId id, KeyId key);
+
+/// Adds the replies that keep an unknown write from explaining the last step, which stays last. One of them
+/// may be the wrong one. Requires: there is a step.
+void add_obstacles(const Bucket& bucket, std::span<const Claim> obstacles, std::vector<WitnessStep>& steps);
+
 /// Accuses the reply that makes a claim which nothing explains.
-void accuse_claim(const Bucket& bucket, const ChangeLog& log, const Claim& claim, FindingBuilder& builder);
+void accuse_claim(const Bucket& bucket, const ChangeLog& log, const Claim& claim,
+                  std::span<const Claim> obstacles, FindingBuilder& builder);
 
 }  // namespace ordeal::revisions

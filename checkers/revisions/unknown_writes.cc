@@ -48,12 +48,15 @@ class WriteSearch {
     first_ = kNothingLeft;
     for (std::size_t i = demands.size(); i > 0; --i) demand(demands[i - 1]);
     hardest_ = 0;
+    obstacles_.clear();
     const Outcome outcome = search(demands.size());
     for (; !choices_.empty(); choices_.pop_back()) undo(choices_.back());
     return outcome;
   }
   /// The position of the last demand that the latest run has reached.
   [[nodiscard]] std::size_t hardest() const { return hardest_; }
+  /// The first few replies at which the latest run had to turn back, with one claim of each.
+  [[nodiscard]] const std::vector<Claim>& obstacles() const { return obstacles_; }
 
  private:
   static constexpr std::size_t kNothingLeft = SIZE_MAX;
@@ -112,12 +115,21 @@ class WriteSearch {
       const Revision above = demand.needs_author ? demand.claim.at - 1 : latest(demand.claim).first;
       choices_.push_back({task, agenda_.size(), assumed_.size(), above, demand.claim.at});
       while (!choose_next(choices_.back())) {
+        note_obstacle(agenda_[choices_.back().task].demand);
         choices_.pop_back();
         if (steps_left_ == 0) return Outcome::kUndecided;
         if (choices_.empty()) return Outcome::kImpossible;
       }
     }
     return Outcome::kExplained;
+  }
+
+  void note_obstacle(const Demand& demand) {
+    if (demand.needs_author || obstacles_.size() == kNeighbours) return;
+    const Claim& claim = demand.claim;
+    if (bucket_.calls()[claim.by].outcome == OpType::kOk &&
+        std::ranges::count(obstacles_, claim.by, &Claim::by) == 0)
+      obstacles_.push_back(claim);
   }
 
   bool spend_step() {
@@ -298,6 +310,7 @@ class WriteSearch {
   std::vector<Assumptions::iterator> assumed_;
   std::uint64_t steps_left_ = 0;
   std::size_t hardest_ = 0;
+  std::vector<Claim> obstacles_;
 };
 
 /// The write that asked for this put, whatever became of it.
@@ -312,7 +325,26 @@ CallId find_writer(const Bucket& bucket, const Entry& put) {
   return found == bucket.calls().end() ? kNoCall : static_cast<CallId>(found - bucket.calls().begin());
 }
 
-void accuse_change(const Bucket& bucket, const Change& change, FindingBuilder& builder) {
+/// A delete with a count of 0 is not in the log, so a client that sees it sees a change without a request.
+/// False: no such delete explains the change.
+bool accuse_miscount(const Bucket& bucket, const ChangeLog& log, const Change& change,
+                     FindingBuilder& builder) {
+  const Entry& seen = change.entry;
+  if (!seen.is_delete()) return false;
+  const CallId id = find_miscounted_delete(bucket, log.latest(seen.key, seen.revision - 1), seen.revision);
+  if (id == kNoCall) return false;
+  const std::string counted = miscount_text(bucket, id, seen.key);
+  std::vector<WitnessStep> steps = {bucket.offender(id, counted)};
+  if (change.told_by != id) steps.push_back(log.source(change));
+  std::ranges::sort(steps, {}, &WitnessStep::invoke);
+  accuse(builder, "wrong-reply", std::move(steps),
+         fmt::format("a {} {}, but a client saw {}", bucket.history().f_text(bucket.calls()[id].row.invoke),
+                     counted, bucket.change_text(seen)));
+  return true;
+}
+
+void accuse_change(const Bucket& bucket, const Change& change, std::span<const Claim> obstacles,
+                   FindingBuilder& builder) {
   const CallId writer = find_writer(bucket, change.entry);
   std::string why = "no request can have made it";
   std::vector<WitnessStep> steps;
@@ -327,6 +359,7 @@ void accuse_change(const Bucket& bucket, const Change& change, FindingBuilder& b
   }
   const std::string saw = "saw " + bucket.change_text(change.entry);
   steps.push_back(bucket.offender(change.told_by, saw));
+  add_obstacles(bucket, obstacles, steps);
   accuse(builder, has_moved ? "revision-reused" : "unexpected", std::move(steps),
          fmt::format("a client {}, but {}", saw, why));
 }
@@ -356,15 +389,17 @@ void explain_with_unknown_writes(const Bucket& bucket, const ChangeLog& log, con
   Outcome outcome = search.run(demands);
   if (outcome == Outcome::kExplained) return;
   const std::size_t hardest = search.hardest();
-  const auto blame = [&](const Demand& demand) {
-    if (!demand.needs_author) return accuse_claim(bucket, log, demand.claim, builder);
-    accuse_change(bucket, *log.latest(demand.claim.key, demand.claim.at), builder);
+  std::vector<Claim> joint_obstacles = search.obstacles();
+  const auto blame = [&](const Demand& demand, std::span<const Claim> obstacles) {
+    if (!demand.needs_author) return accuse_claim(bucket, log, demand.claim, obstacles, builder);
+    const Change& change = *log.latest(demand.claim.key, demand.claim.at);
+    if (!accuse_miscount(bucket, log, change, builder)) accuse_change(bucket, change, obstacles, builder);
   };
   // If some demands have no explanation, all have none. One that fails by itself is the clearest evidence.
   std::size_t accused = 0;
   for (std::size_t i = hardest; i < demands.size() && accused < kAccusedMax && !budget.stopped(); ++i) {
     if (search.run({&demands[i], 1}) != Outcome::kImpossible) continue;
-    blame(demands[i]);
+    blame(demands[i], search.obstacles());
     ++accused;
   }
   if (accused > 0) return;
@@ -375,8 +410,9 @@ void explain_with_unknown_writes(const Bucket& bucket, const ChangeLog& log, con
         rivals.insert(rivals.begin(), demands[i - 1]);
     }
     outcome = search.run(rivals);
+    joint_obstacles = search.obstacles();
   }
-  if (outcome == Outcome::kImpossible) return blame(demands[hardest]);
+  if (outcome == Outcome::kImpossible) return blame(demands[hardest], joint_obstacles);
   builder.give_up(fmt::format("the search for the unknown writes that explain revision {} ran out of steps",
                               demands[hardest].claim.at));
 }
