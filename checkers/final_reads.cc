@@ -1,5 +1,6 @@
 #include "checkers/final_reads.h"
 
+#include "checkers/last_polls.h"
 #include "checkers/micro_op.h"
 #include "checkers/read_step.h"
 
@@ -79,7 +80,14 @@ bool have_all_final_reads_failed(const HistoryTable& history) {
 void require_final_reads(const HistoryTable& history, Finding& finding) {
   // These say nothing about the data.
   if (finding.checker == "availability" || finding.checker == "replicas") return;
-  if (finding.verdict != Verdict::kValid || !has_final_marks(history)) return;
+  if (finding.verdict != Verdict::kValid) return;
+  // A stored run asks without naming a checker.
+  if ((finding.checker == "revisions" || finding.checker.empty()) && have_all_last_polls_failed(history)) {
+    finding.verdict = Verdict::kUnknown;
+    finding.why = kLastPollsFailed;
+    return;
+  }
+  if (!has_final_marks(history)) return;
   std::map<Value, bool> answered;
   for (const OperationRow& operation : history.operations()) {
     const bool ended = operation.completed();

@@ -57,7 +57,12 @@ RevisionsWorkload::RevisionsWorkload(const Options& options) : options_(options)
 
 std::optional<Op> RevisionsWorkload::next(Rng& rng, ProcessId process) {
   clients_.insert(process);
-  if (watches_.contains(process)) return make_op(process, "poll", kRevisionsBucket);
+  if (const auto found = watches_.find(process); found != watches_.end()) {
+    if (found->second.polls_left > 0) return make_op(process, "poll", kRevisionsBucket);
+    // Not earlier: if the load ends first, the watch is still open and gets its last poll.
+    ended_ = found->second;
+    watches_.erase(found);
+  }
   const std::string_view f = draw_operation(rng);
   return make_op(process, f, kRevisionsBucket, draw_argument(f, rng, process));
 }
@@ -193,9 +198,12 @@ void RevisionsWorkload::watch_completed(const Op& invoke, const Op& completion) 
     watch.next = std::max(watch.next, revision_in(item_at(completion.value, 0)) + 1);
     for (const Value& event : items_in(events))
       watch.next = std::max(watch.next, revision_in(item_at(event, 2)) + 1);
-    goes_on = goes_on && --watch.polls_left > 0;
+    if (watch.polls_left > 0) --watch.polls_left;
+    goes_on = goes_on && watch.last_polls == 0;
   }
   if (goes_on) return;
+  if (completion.type == OpType::kOk) watch.last_polls = 0;                // It owes no answer.
+  if (!is_poll && watch.last_polls > 0) watch.last_polls = kLastPollsMax;  // It is resumed only once.
   if (watch.next > 0) ended_ = watch;
   watches_.erase(found);
 }
@@ -224,14 +232,24 @@ void RevisionsWorkload::learn(const Value& key, std::int64_t revision, bool is_d
 
 std::optional<Op> RevisionsWorkload::next_closing(ProcessId process) {
   const auto found = watches_.find(process);
-  if (found == watches_.end() || found->second.last_polls == kLastPollsMax) return std::nullopt;
+  if (found == watches_.end()) {
+    // A watch may learn only in its last poll that its connection is gone. The run needs an answer from one.
+    if (!ended_ || ended_->last_polls == 0 || ended_->last_polls >= kLastPollsMax) return std::nullopt;
+    const Watch lost = *std::exchange(ended_, std::nullopt);
+    const Watch& resumed = watches_[process] = {.end = names_.size(),
+                                                .next = std::max(lost.next, compacted_),
+                                                .last_polls = kLastPollsMax - 1,
+                                                .node = lost.node};
+    Op open = make_op(process, "watch", kRevisionsBucket, bounds(0, resumed.end, resumed.next));
+    open.node = lost.node;
+    return open;
+  }
   Watch& watch = found->second;
-  // An answer ends the watch, so only a poll that failed is repeated.
-  ++watch.last_polls;
-  watch.polls_left = 1;
   std::int64_t last = 0;
   for (std::size_t i = watch.first; i < watch.end; ++i) last = std::max(last, known_[names_[i]].revision);
-  if (last < watch.next) return std::nullopt;
+  if (watch.last_polls == kLastPollsMax || last < watch.next) return std::nullopt;
+  // An answer ends the watch, so only a poll that failed is repeated.
+  ++watch.last_polls;
   Op poll = make_op(process, "poll", kRevisionsBucket, last);
   poll.node = watch.node;
   return poll;

@@ -65,6 +65,23 @@ void check_bucket(const HistoryTable& history, const std::vector<OperationRow>& 
                               builder);
 }
 
+void list_unchecked_watches(FindingBuilder& builder) {
+  if (const std::int64_t count = builder.figure("unfinished"); count > 0) {
+    builder.leave_unchecked(
+        "watches-unfinished",
+        fmt::format(
+            "whether {} of the watches reached the last change, because no successful poll waited for it",
+            count));
+  }
+  if (const std::int64_t count = builder.figure("unwatched"); count > 0) {
+    builder.leave_unchecked(
+        "changes-unwatched",
+        fmt::format(
+            "whether a watch shows the last change of {} of the keys, because none was polled that far",
+            count));
+  }
+}
+
 std::string check_buckets(const HistoryTable& history, const Budget& budget, FindingBuilder& builder) {
   builder.count("changes", 0);
   builder.count("watches", 0);
@@ -79,13 +96,7 @@ std::string check_buckets(const HistoryTable& history, const Budget& budget, Fin
     if (buckets.size() > 2) builder.about(bucket.key);
     check_bucket(history, bucket.operations, compactions, budget, builder);
   }
-  if (const std::int64_t count = builder.figure("unfinished"); count > 0) {
-    builder.leave_unchecked(
-        "watches-unfinished",
-        fmt::format("whether {} of the watches reached the last change, because their last "
-                    "polls did not succeed",
-                    count));
-  }
+  list_unchecked_watches(builder);
   return fmt::format("every reply and all {} watches agree with one sequence of {} changes",
                      builder.figure("watches"), builder.figure("changes"));
 }

@@ -16,9 +16,11 @@ struct Watch {
   CallId opened_by = kNoCall;
   KeyRange keys;
   Revision first = 0;
-  Revision reached = 0;      ///< it has shown all up to this revision; only grows
-  std::size_t position = 0;  ///< of the first change after `reached`
-  bool is_over = false;      ///< it was cancelled or accused
+  Revision reached = 0;        ///< it has shown all up to this revision; only grows
+  std::size_t position = 0;    ///< of the first change after `reached`
+  bool is_over = false;        ///< it was cancelled or accused
+  bool is_followed = true;     ///< its process has not gone on to other things, and has not lost it early
+  bool had_last_poll = false;  ///< with any outcome
 };
 
 class WatchCheck {
@@ -30,20 +32,44 @@ class WatchCheck {
   WatchedRevisions run() && {
     for (id_ = 0; id_ < bucket_.calls().size(); ++id_) {
       const Call& call = bucket_.calls()[id_];
-      if (call.kind == CallKind::kPoll && call.argument > 0)
-        is_unfinished_[bucket_.history().process(call.row.invoke).value()] = call.outcome != OpType::kOk;
+      follow(call);
       if (call.outcome != OpType::kOk) continue;
       if (call.kind == CallKind::kWatch) open(call);
       if (call.kind == CallKind::kPoll) poll(call);
       if (call.kind == CallKind::kRangeAt && call.compacted) check_compacted(call.argument, nullptr);
     }
     for (const auto& [process, watch] : watches_) close(watch);
-    for (const auto& [process, is_unfinished] : is_unfinished_)
-      builder_.add("unfinished", is_unfinished ? 1 : 0);
+    count_unchecked();
     return std::move(watched_);
   }
 
  private:
+  void follow(const Call& call) {
+    const auto found = watches_.find(bucket_.history().process(call.row.invoke).value());
+    if (found == watches_.end()) return;
+    Watch& watch = found->second;
+    const bool is_poll = call.kind == CallKind::kPoll;
+    watch.is_followed = is_poll && (call.outcome != OpType::kInfo || !call.row.completed());
+    if (is_poll && call.argument > 0) watch.had_last_poll = true;
+  }
+
+  /// An event that was lost after the last one that a watch has shown leaves no gap.
+  void count_unchecked() {
+    std::vector<Revision> last_changes(bucket_.key_count());  // by rank; 0: none
+    for (const Change& change : log_.changes())
+      last_changes[bucket_.rank(change.entry.key)] = change.entry.revision;
+    for (const auto& [process, watch] : watches_) {
+      if (watch.is_over || !(watch.is_followed || watch.had_last_poll)) continue;
+      bool is_behind = false;
+      for (std::uint32_t rank = watch.keys.begin; rank < watch.keys.end && !is_behind; ++rank)
+        is_behind = last_changes[rank] > watch.reached;
+      builder_.add("unfinished", is_behind ? 1 : 0);
+    }
+    for (std::uint32_t rank = 0; rank < last_changes.size(); ++rank) {
+      if (last_changes[rank] > 0 && !watched_.since(rank, last_changes[rank])) builder_.add("unwatched", 1);
+    }
+  }
+
   /// The highest that was requested before the present call ended.
   [[nodiscard]] const Compaction* latest_compaction() const {
     const auto later = std::ranges::partition_point(compactions_, [&](const Compaction& each) {
@@ -205,8 +231,7 @@ class WatchCheck {
   const ChangeLog& log_;
   FindingBuilder& builder_;
   const std::vector<Compaction>& compactions_;
-  std::unordered_map<std::int64_t, Watch> watches_;       ///< by process
-  std::unordered_map<std::int64_t, bool> is_unfinished_;  ///< by process: its last poll got no answer
+  std::unordered_map<std::int64_t, Watch> watches_;  ///< by process
   WatchedRevisions watched_;
   CallId id_ = 0;  ///< the call that is being checked
   std::vector<Entry> events_;

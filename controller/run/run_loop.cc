@@ -364,7 +364,10 @@ bool RunLoop::State::run_final_reads() {
   if (examiner.is_in_charge()) {
     faults.run_due(now.monotonic, cluster.view(), *output);
     dispatch_closing();
-    if (!examiner.run_final_reads(now, open_operations() > open_final_reads(), *output)) return false;
+    // A client that rests after a failure may still have its last operation to send, or to repeat.
+    const bool may_close = workload->follows_clients() && !resting.empty();
+    if (!examiner.run_final_reads(now, may_close || open_operations() > open_final_reads(), *output))
+      return false;
     name_stopped_nodes();
     return begin_done(), true;
   }

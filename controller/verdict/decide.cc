@@ -1,5 +1,6 @@
 #include "controller/verdict/decide.h"
 
+#include "checkers/last_polls.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
@@ -7,6 +8,7 @@
 #include "controller/verdict/commands/control.h"
 #include "controller/verdict/damaged_nodes.h"
 #include "controller/verdict/rounds.h"
+#include "workloads/revisions.h"
 
 #include <algorithm>
 #include <array>
@@ -64,6 +66,9 @@ void judge_coverage(const Plan& plan, const HistoryTable& history, const RealEvi
                     RunSummary& summary) {
   judge_expectations(real.fitted, summary);
   require_records(real, summary.vacuous);
+  const bool has_watches = plan.workload.name == kRevisions || plan.system.level == kRevisions;
+  if (has_watches && have_all_last_polls_failed(history))
+    summary.vacuous.emplace_back(VacuousReason::kFinalReadsUnanswered, std::string(kLastPollsFailed));
   // A load that went past the application has left all of it unchecked.
   if (const auto missed = std::ranges::find(summary.unchecked, "wrong-entry", &Unchecked::code);
       missed != summary.unchecked.end()) {

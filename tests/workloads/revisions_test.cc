@@ -46,6 +46,38 @@ TEST(RevisionsWorkload, AsksAnOpenWatchForTheLastChangeInTheEnd) {
   }
 }
 
+/// Opens a watch from revision 1, and then lets another process change both keys at revision 7.
+void open_watch_that_is_behind(RevisionsWorkload& workload, Rng& rng, ProcessId watcher) {
+  Op op = *workload.next(rng, watcher);
+  while (op.f != "watch") op = *workload.next(rng, watcher);
+  answer_with(workload, op, 0);
+  for (const char* key : {"k1", "k2"})
+    answer_with(workload, make_op(ProcessId(1), "put", op.key, Value::List{key, 1}), 7);
+}
+
+TEST(RevisionsWorkload, AsksAWatchForTheLastChangeUnlessItsClientHasMovedOn) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    RevisionsWorkload workload({.keys = 2});
+    Rng rng(seed);
+    open_watch_that_is_behind(workload, rng, ProcessId(0));
+    answer_with(workload, *workload.next(rng, ProcessId(0)), Value::List{Value(), Value(Value::List())});
+    EXPECT_TRUE(workload.next_closing(ProcessId(0))) << seed;
+  }
+}
+
+TEST(RevisionsWorkload, ResumesOnceAWatchThatEndsInItsLastPoll) {
+  RevisionsWorkload workload({.keys = 2});
+  Rng rng(2);
+  open_watch_that_is_behind(workload, rng, ProcessId(0));
+  answer_with(workload, workload.next_closing(ProcessId(0)).value(), {}, OpType::kInfo);
+  const Op resumed = answer_with(workload, workload.next_closing(ProcessId(5)).value(), 7);
+  EXPECT_EQ(resumed.f, "watch");
+  EXPECT_EQ(resumed.value, Value(Value::List{"", Value(), 1}));
+  EXPECT_EQ(answer_with(workload, workload.next_closing(ProcessId(5)).value(), {}, OpType::kInfo).value,
+            Value(7));
+  EXPECT_FALSE(workload.next_closing(ProcessId(6)));
+}
+
 TEST(RevisionsWorkload, MaintainsAnAttachedStoreOnlyIfThePlanSaysSo) {
   WorkloadOptions options;
   spare_shared_store(options);

@@ -1,5 +1,6 @@
 #include "checkers/revisions/revisions.h"
 
+#include "checkers/final_reads.h"
 #include "checkers/formats/jsonl.h"
 #include "tests/checkers/fuzz_range.h"
 #include "tests/checkers/revisions/reference.h"
@@ -83,6 +84,83 @@ TEST(Revisions, ListAWatchWhoseLastPollFailedAsNotChecked) {
   const std::string script = kThreeChanges + R"(1 watch ["",null,4] -> 4  1 poll 4 -> ! )";
   EXPECT_EQ(check_revisions(script).unchecked.at(0).code, "watches-unfinished");
   EXPECT_TRUE(check_revisions(script + R"(1 poll 4 -> [null,[["a",2,4]]])").unchecked.empty());
+}
+
+TEST(Revisions, SayWhenAHistoryCannotShowALostEvent) {
+  const std::string whole = R"(2 watch ["",null,4] -> 4  2 poll null -> [null,[["a",2,4]]] )";
+  const std::string behind = R"(1 watch ["",null,3] -> 4  1 poll null -> [null,[["a",null,3]]] )";
+  for (const auto& [calls, expected] : std::map<std::string, std::string>{
+           {"", "changes-unwatched "},
+           {whole, ""},
+           {behind, "watches-unfinished changes-unwatched "},
+           {behind + whole, "watches-unfinished "},
+           {behind + whole + R"(1 poll 3 -> [null,[]])", "watches-unfinished "},
+           {behind + whole + R"(1 poll null -> !)", "watches-unfinished "},
+           {behind + whole + R"(1 poll 4 -> ?)", "watches-unfinished "},
+           {behind + whole + R"(1 poll 4 -> !  1 get "b" -> [4,[]])", "watches-unfinished "},
+           {whole + R"(1 watch ["",null,1] -> 4)", "watches-unfinished "},
+           {whole + R"(1 watch ["b",null,1] -> 4)", ""},
+           // These watches have ended before the history does.
+           {behind + R"(1 poll null -> ?)", "changes-unwatched "},
+           {behind + R"(1 get "b" -> [4,[]])", "changes-unwatched "},
+           {behind + R"(0 compact 5 -> 4  1 poll null -> "compacted")", "changes-unwatched "},
+           {behind + whole + R"(1 poll null -> ?)", ""},
+           {behind + whole + R"(1 get "b" -> [4,[]])", ""}}) {
+    const Finding finding = check_revisions(kThreeChanges + calls);
+    std::string codes;
+    for (const Unchecked& entry : finding.unchecked) codes += entry.code + " ";
+    EXPECT_EQ(finding.verdict, Verdict::kValid) << calls;
+    EXPECT_EQ(codes, expected) << calls;
+  }
+}
+
+TEST(Revisions, HaveNoVerdictIfEveryLastPollFailed) {
+  const std::string watches = kThreeChanges + R"(1 watch ["",null,4] -> 4  2 watch ["",null,4] -> 4 )";
+  for (const auto& [polls, verdict] :
+       std::map<std::string, Verdict>{{"1 poll 4 -> !  2 poll 4 -> ?", Verdict::kUnknown},
+                                      {R"(1 poll 4 -> !  2 poll 4 -> [4,[["a",2,4]]])", Verdict::kValid},
+                                      {"1 poll null -> !", Verdict::kValid}}) {
+    Finding finding = check_revisions(watches + polls);
+    require_final_reads(HistoryTable(testing::history_of_script(watches + polls)), finding);
+    EXPECT_EQ(finding.verdict, verdict) << polls;
+  }
+}
+
+TEST(Revisions, ShowADeleteWithAWrongCountInEveryWitness) {
+  for (const std::string miscounted :
+       {R"(0 delete "a" -> [3,0] )", R"(0 transaction [[],[["delete","a"]],[]] -> [3,1,[0]] )"}) {
+    for (const std::string later :
+         {R"(1 watch ["",null,3] -> 3  1 poll null -> [null,[["a",null,3]]])", R"(1 get "a" -> [3,[]])",
+          R"(1 delete "a" -> [3,0])", R"(1 transaction [[["a",2]],[],[]] -> [3,0,[]])"}) {
+      const Finding finding = check_revisions(R"(0 put ["a",1] -> 2 )" + miscounted + later);
+      EXPECT_EQ(finding.verdict, Verdict::kInvalid);
+      for (const Witness& witness : finding.witnesses) {
+        EXPECT_EQ(witness.anomaly, "wrong-reply") << witness.why;
+        EXPECT_EQ(std::ranges::count(witness.stuck, 2U, &WitnessStep::invoke), 1) << witness.why;
+      }
+    }
+  }
+}
+
+TEST(Revisions, ShowTheDeleteWhoseCountWasChangedInARandomHistory) {
+  const auto checker = make_revisions_checker();
+  for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
+    Rng rng(seed);
+    History history = testing::to_history(testing::random_store_history(rng));
+    const auto miscounted = std::ranges::find_if(history, [](const Op& op) {
+      return op.f == "delete" && op.type == OpType::kOk && !op.value.as_list()->at(1).is_nil();
+    });
+    if (miscounted == history.end() || checker->check(history, {}).verdict != Verdict::kValid) continue;
+    Value::List reply = *miscounted->value.as_list();
+    reply[1] = 1 - *reply[1].as_int();
+    miscounted->value = reply;
+    const Finding finding = checker->check(history, {});
+    if (finding.verdict != Verdict::kInvalid) continue;
+    const auto is_it = [&](const WitnessStep& step) { return step.complete == miscounted - history.begin(); };
+    EXPECT_TRUE(std::ranges::any_of(finding.witnesses.at(0).stuck, is_it))
+        << "seed " << seed << ": " << finding.why << "\n"
+        << print_jsonl(history);
+  }
 }
 
 TEST(Revisions, LetACompactionInOneBucketExplainACancellationInAnother) {

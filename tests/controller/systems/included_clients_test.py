@@ -23,6 +23,13 @@ class Client(etcd.Client):
     def on_revisions_poll(self, op):
         return [None, []]
 """
+DEAF_IN_THE_END = """from ordeal_clients import base, etcd
+class Client(etcd.Client):
+    def on_revisions_poll(self, op):
+        if op["value"]:
+            raise base.Refused("unavailable")
+        return [None, []]
+"""
 
 
 class TemplateTest(FolderTest):
@@ -86,6 +93,20 @@ class Long(TemplateTest):
                 workloads = re.search(r"^workloads: .(.*).$", self.init(like), re.M)[1]
                 for entry in workloads.split(", "):
                     self.finish(self.start_run("--workload", entry.partition(":")[0]), 0)
+
+    def test_a_run_whose_last_polls_all_fail_is_vacuous(self):
+        self.init("etcd", ("port: 2379", 'module: deaf.py, settings: {compaction: "off"}'))
+        self.write("deaf.py", DEAF_IN_THE_END)
+        workload = {"name": "revisions", "keys": 2, "watchers": 8, "watch": 1000}
+        load = {"concurrency": 16, "rate": 300}
+        (self.top / "plan.yaml").write_text(json.dumps({**PLAN, "workload": workload, "load": load}))
+        said = ("no last poll of a watch succeeded", "of the watches reached the last change")
+        self.finish(self.start_run("--no-control"), 2, *said)
+        self.finish(self.start("check", "store/latest"), 2, *said)
+        events = map(json.loads, (self.stored / "history.jsonl").read_text().splitlines())
+        polls = [op for op in events if (op["f"], op["type"]) == ("poll", "invoke")]
+        asked = [op["process"] for op in polls if op["value"]]
+        self.assertGreater(len(asked), len(set(asked)), "a last poll that fails is repeated")
 
     def test_a_wrong_password_ends_the_run(self):
         self.init_with_password("password: quince-1234")
