@@ -81,7 +81,12 @@ std::int64_t true_deadline(std::int64_t deadline, bool wall, const Clocks& clock
 template <class Wait>
 int wait_in_steps(const timespec& deadline, bool wall, bool may_wake_early, Wait wait) {
   Clocks clocks;
-  if (!read_clocks(clocks)) return wait(deadline);
+  if (!read_clocks(clocks)) {
+    const int result = wait(deadline);
+    // After a fault that began meanwhile, the program's clock may not have reached the deadline.
+    if (result != ETIMEDOUT || !read_clocks(clocks)) return result;
+    if (may_wake_early) return 0;
+  }
   for (;;) {
     const std::int64_t due = true_deadline(from_timespec(deadline), wall, clocks);
     const std::int64_t soon = true_time(wall ? CLOCK_REALTIME : CLOCK_MONOTONIC) + kLookAgain;
