@@ -4,6 +4,7 @@ Postgres, Sqlite and Redis need `with docker`, MariaDb needs `real/with`, and th
 """
 
 import json
+import re
 import subprocess
 import tempfile
 import unittest
@@ -28,9 +29,13 @@ class Store(unittest.TestCase):
                                         capture_output=True).returncode == 0, "the server")
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
-        settings = Path(folder.name) / "settings.json"
-        settings.write_text(json.dumps({"mark_prefix": MARK[:7], "scratch": folder.name, "containers": [
-            {"component": "db", "node": "n1", "exec": self.exec}]}))
+        self.scratch = Path(folder.name)
+        self.start_client()
+
+    def start_client(self, **more):
+        settings = self.scratch / "settings.json"
+        settings.write_text(json.dumps({"mark_prefix": MARK[:7], "scratch": str(self.scratch), "containers": [
+            {"component": "db", "node": "n1", "exec": self.exec}], **more}))
         self.client = self.enterContext(subprocess.Popen(
             [ORDEAL, "command-client", settings], text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
 
@@ -38,12 +43,23 @@ class Store(unittest.TestCase):
         subprocess.run([*self.exec, "sh", "-c", command], input=text, text=True, check=True,
                        stdout=subprocess.DEVNULL)
 
+    def ask(self, f, **value):
+        print(json.dumps({"id": 1, "f": f, "timeout_ms": 200000, "value": value}),
+              file=self.client.stdin, flush=True)
+        return json.loads(self.client.stdout.readline())
+
+    def change_by(self, action):
+        """Returns what `ordeal races` reads of a play."""
+        self.assertNotIn("error", self.ask("begin-play", marks=[MARK, OTHER], idle=True)["value"])
+        action()
+        answer = self.ask("read-change")["value"]
+        self.assertNotIn("error", answer)
+        return answer["reading"]
+
     def count(self, **request):
         """Returns the rows of the first write at each place that has any."""
         value = {"last": 2, "all_tables": True, "all_rows": True, "surveys": True, **request}
-        print(json.dumps({"id": 1, "f": "count-marks", "timeout_ms": 200000, "value": value}),
-              file=self.client.stdin, flush=True)
-        answer = json.loads(self.client.stdout.readline())
+        answer = self.ask("count-marks", **value)
         self.assertEqual(answer["type"], "ok", answer)
         self.answer = answer["value"]
         return {place: runs[0][2] for place, runs in self.answer["places"].items() if runs[0][2]}
@@ -154,6 +170,24 @@ class MariaDb(Store):
         self.assertEqual(self.values("plain"), {"id": "not null", "a": "$MARK", "s": "paid", "b": "1"})
         self.assertEqual(self.values("u16"), {"a": "$MARK"})
 
+    def start_secondary(self, password):
+        """As in Bitnami's charts, only one variable has a password."""
+        self.start("mariadb -h 127.0.0.1 -uu -pp app", f"--env=MARIADB_MASTER_ROOT_PASSWORD={password}",
+                   self.image[-1], "sh", "-c",
+                   "MYSQL_ROOT_PASSWORD=pw MYSQL_DATABASE=app MYSQL_USER=u MYSQL_PASSWORD=p "
+                   "exec docker-entrypoint.sh mariadbd")
+        self.inside("mariadb -uroot -ppw app", f"""create table notes as select '{MARK}' a;
+            delete from mysql.global_priv where user = 'root' and host != 'localhost'; flush privileges""")
+
+    def test_a_secondary_has_the_password_of_its_primary(self):
+        self.start_secondary("pw")
+        self.assertEqual(self.count(), {"notes": 1})
+
+    def test_a_refused_login_is_told_before_a_missing_socket(self):
+        self.start_secondary("wrong")
+        self.inside("rm /run/mysqld/mysqld.sock")
+        self.assertRegex(str(self.ask("count-marks", last=2, all_tables=True)), "ERROR 1(045|130)")
+
 
 class Redis(Store):
     image, name = "shop.local/redis:7", "redis"
@@ -183,6 +217,55 @@ class Redis(Store):
         self.assertEqual(self.count(), {})
         self.assertIn("NOAUTH", self.answer["unread"]["db"])
 
+    def serve(self, script, ready="$cli ping"):
+        names = f"server={self.name}-server cli={self.name}-cli; cd /tmp; "
+        self.start(names + ready, self.image, "sh", "-c", names + script)
+
+    def send(self, commands):
+        self.inside(f"{self.name}-cli", commands)
+
+    def statistic(self, pattern):
+        info = subprocess.check_output([*self.exec, f"{self.name}-cli", "info", "all"], text=True)
+        return int(re.search(pattern + r"(\d+)", info)[1])
+
+    def check_key_is_read(self):
+        self.start_client(footprint={"db/order:*": 1})
+        reading = self.change_by(lambda: self.send(f"set order:1 {MARK}"))
+        self.assertEqual(reading["change"]["db/order:*"]["added"], 1)
+        self.assertEqual(self.count(), {"db/order:*": 1})
+        self.assertEqual(self.answer["unread"], {})
+
+    def test_a_sentinel_is_not_a_store(self):
+        self.serve("touch s.conf; $server s.conf --sentinel & $server", "$cli ping && $cli -p 26379 ping")
+        self.check_key_is_read()
+
+    def test_a_cluster_is_read_from_its_primaries(self):
+        self.serve("""$server --cluster-enabled yes --repl-diskless-sync-delay 0 &
+                      mkdir replica; $server --cluster-enabled yes --port 6380 --dir replica""",
+                   """$cli cluster addslotsrange 0 16383; $cli cluster meet 127.0.0.1 6380
+                      $cli -p 6380 cluster replicate "$($cli cluster myid)"
+                      $cli -p 6380 info | grep link_status:up && $cli cluster info | grep state:ok""")
+        self.check_key_is_read()
+
+    def test_a_cache_that_refuses_scripts_is_left_out_of_races(self):
+        self.serve("$server")
+        self.send(f"set a {MARK}\nacl setuser default -eval")
+        self.assertIn("NOPERM", self.change_by(lambda: None)["left_out"]["db"])
+        self.start_client(footprint={"db/a": 1})
+        self.assertIn("NOPERM", self.ask("begin-play", marks=[MARK, OTHER], idle=True)["value"]["error"])
+
+    def test_a_large_cache_is_read_in_short_scripts_and_stays_on_the_server(self):
+        self.serve("$server")
+        self.send("""eval "for i = 1, 2000 do redis.call('set', 'page:' .. i, ('x'):rep(25000)) end" 0""")
+        self.assertEqual(self.count(), {})
+        self.assertGreater(self.statistic("cmdstat_eval:calls="), 10)
+        self.start_client(footprint={"db/stock:*": 1})
+        self.send("set stock:1 5\nhset user:1 visits 1")
+        reading = self.change_by(lambda: self.send("setrange page:7 0 y\ndecr stock:1\nhset user:1 visits 2"))
+        self.assertEqual(reading["caches"], ["db/page:*", "db/user:*"])
+        self.assertEqual(reading["change"]["db/stock:*"]["changes"], {"value": ["-1"]})
+        self.assertLess(self.statistic("total_net_output_bytes:"), 2_000_000)
+
 
 class Valkey(Redis):
     image, name = "documents.local/valkey:9", "valkey"
@@ -204,7 +287,8 @@ class Mongo(Store):
             db.lists.insertMany([{a: [[{b: ['x', m]}]]}, {a: {b: {c: {d: {e: {f: {g: {h: {i: m}}}}}}}}}]);
             db.getCollection('a"); quit(); //').insertOne({a: '@@done\\n' + m});
             db.createCollection('capped', {capped: true, size: 4096}); db.capped.insertOne({a: m});
-            db.sessions.createIndex({at: 1}, {expireAfterSeconds: 99}); db.sessions.insertOne({a: m});
+            db.sessions.createIndex({at: 1}, {expireAfterSeconds: 999});
+            db.sessions.insertOne({a: m, at: new Date()});
             db.createView('view', 'orders', []); db.getSiblingDB('other').ids.insertOne({a: m});""")
         ones = ["orders", "db/app.ids", "db/other.ids", "keys", 'a"); quit(); //', "capped", "sessions"]
         self.assertEqual(self.count(), {**dict.fromkeys(ones, 1), "lists": 2})
@@ -214,6 +298,23 @@ class Mongo(Store):
                          ["capped", "sessions"])
         self.evaluate("db.dropDatabase()")
         self.assertEqual(self.count(places=["orders"], all_tables=False), {})
+
+    def test_a_ttl_index_counts_only_for_the_documents_that_it_removes(self):
+        self.start(f"{self.shell} --eval 1", *self.image)
+        script = """
+            var ttl = {expireAfterSeconds: 999}, at = new Date();
+            for (var name of ['messages', 'sessions', 'tokens']) db[name].createIndex({at: 1}, ttl);
+            for (var name of ['users', 'guests'])
+              db[name].createIndex({at: 1}, {...ttl, partialFilterExpression: {guest: true}});
+            db.messages.insertMany([{a: m}, {a: m, at: 'never'}, {a: 'other', at}]);
+            db.sessions.insertOne({a: m, at}); db.tokens.insertOne({a: 'other', at});
+            db.users.insertOne({a: m, at}); db.guests.insertOne({a: m, at, guest: true});"""
+        reading = self.change_by(lambda: self.evaluate(script))
+        self.assertEqual(list(reading["change"]), ["messages", "users"])
+        self.assertEqual(reading["caches"], ["guests", "sessions", "tokens"])
+        self.count()
+        self.assertEqual(self.answer["kinds"], {"messages": "lenient", "users": "lenient",
+                                                "sessions": "expiring", "guests": "expiring"})
 
     def test_old_documents_hide_no_mark(self):
         self.start(f"{self.shell} --eval 1", *self.image)

@@ -25,6 +25,16 @@ void keep_findings(const std::vector<Table>& old, std::vector<Table>& tables) {
   }
 }
 
+/// Returns the names of the source's tables that `footprint` has under their full name.
+std::vector<std::string> stated_names(const Source& source, const Settings& settings) {
+  const std::string own = full_name(source.database) + "/";
+  std::vector<std::string> names;
+  for (const auto& [place, count] : settings.footprint) {
+    if (place.starts_with(own)) names.push_back(place.substr(own.size()));
+  }
+  return names;
+}
+
 }  // namespace
 
 Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
@@ -175,7 +185,8 @@ Status Databases::count(const Settings& settings, const CountRequest& request, M
 Status Databases::dump_source(Source& source, const Settings& settings, Dump& dump) {
   Reader& reader = *source.database.reader;
   if (Status listed = list_again(source, settings); !listed.ok()) return listed;
-  Scan scan{.prefix = settings.mark_prefix, .due = {}, .dumps = true};
+  Scan scan{
+      .prefix = settings.mark_prefix, .due = {}, .dumps = true, .compared = stated_names(source, settings)};
   for (std::size_t i = 0; i < source.tables.size(); ++i) {
     const Table& table = source.tables[i];
     if (table.place.empty()) continue;
@@ -205,10 +216,14 @@ Result<Dump> Databases::dump(const Settings& settings, MonotonicTime deadline) {
     return status.error();
   Dump dump{{}, survey_.unread, !survey_.sources.empty()};
   for (Source& source : survey_.sources) {
-    if (Status status = dump_source(source, settings, dump); !status.ok()) {
+    const Status status = dump_source(source, settings, dump);
+    if (status.ok()) continue;
+    // Rows that are compared must be in each dump, or they would seem to have come or gone.
+    if (source.traits().kind != kSoftPlace || !stated_names(source, settings).empty()) {
       surveyed_.reset();
       return unreadable(full_name(source.database), status.error());
     }
+    dump.left_out[full_name(source.database)] = status.error().message;
   }
   for (const std::string& place : too_large_) {
     dump.tables[place] = {.rows = {}, .is_too_large = true};

@@ -29,9 +29,11 @@ END
 
 /// `serve` prints a line `@@item JSON` for each collection or document, and then `@@done` or `@@error WHY`.
 /// A document that is nested more deeply than the schema counts as one with a mark. A pattern costs far
-/// more than the other tests, so those come first.
+/// more than the other tests, so those come first. A TTL index removes only the documents that have a date in
+/// its field, and fit its filter. If such a document has a mark, `scan` ends with the item `expires`. It also
+/// does so for a dump that has such documents and no marks.
 constexpr std::string_view kMongoProgram = R"js(
-var isNew = typeof process === 'object', server;
+var isNew = typeof process === 'object', server, expiries = {};
 var [port, user, password] = (isNew ? process.env.ORDEAL_LOGIN : cat('/dev/fd/3')).split('\n');
 function item(value) { print('@@item ' + (isNew ? EJSON : JSON).stringify(value)); }
 function ask(database, command) {
@@ -48,6 +50,11 @@ function open() {
     server.getDB('admin').auth(user, password);
   }
 }
+function findExpiries(database, name) {
+  return expiries[database + '.' + name] = server.getDB(database).getCollection(name).getIndexes()
+    .filter(index => index.expireAfterSeconds !== undefined)
+    .map(index => ({$and: [{[Object.keys(index.key)[0]]: {$type: 'date'}}, index.partialFilterExpression || {}]}));
+}
 function list() {
   var isRouter = ask('admin', {isMaster: 1}).msg === 'isdbgrid';
   for (var database of ask('admin', {listDatabases: 1, nameOnly: true}).databases) {
@@ -55,8 +62,7 @@ function list() {
     for (var info of server.getDB(database.name).getCollectionInfos()) {
       if (info.type === 'view' || info.name.indexOf('system.') === 0) continue;
       var expires = !!info.options.capped || info.options.expireAfterSeconds !== undefined;
-      for (var index of server.getDB(database.name).getCollection(info.name).getIndexes())
-        expires = expires || index.expireAfterSeconds !== undefined;
+      findExpiries(database.name, info.name);
       var size = ask(database.name, {collStats: info.name});
       item({database: database.name, name: info.name, expires: expires, bytes: String(Number(size.size)),
         rows: String(isRouter || info.type !== 'collection' ? 0 : Number(size.count))});
@@ -72,11 +78,18 @@ function unmarked(prefix, depth) {
   return {anyOf: kinds.concat({not: {bsonType: ['string', 'object', 'array']}})};
 }
 function scan(request) {
-  var stages = [{$match: {$nor: [{$jsonSchema: {additionalProperties: unmarked(request.prefix, 6)}}]}}];
-  if (request.newest) stages.unshift({$limit: request.newest});
-  if (request.dump) stages = [{$limit: request.dump}];
   var collection = server.getDB(request.database).getCollection(request.name);
-  for (var found of collection.aggregate(stages, request.newest ? {hint: {$natural: -1}} : {}).toArray()) item(found);
+  var limit = request.dump || request.newest, options = request.newest ? {hint: {$natural: -1}} : {};
+  function find(stages) { return collection.aggregate((limit ? [{$limit: limit}] : []).concat(stages), options).toArray(); }
+  function has(stages) { return find(stages.concat({$limit: 1})).length > 0; }
+  var marked = {$match: {$nor: [{$jsonSchema: {additionalProperties: unmarked(request.prefix, 6)}}]}};
+  var documents = find(request.dump ? [] : [marked]);
+  for (var found of documents) item(found);
+  if (documents.length === 0) return;
+  var kinds = expiries[request.database + '.' + request.name] || findExpiries(request.database, request.name);
+  var dated = {$match: {$or: kinds}};
+  if (kinds.length > 0 && (has([dated, marked]) || (request.dump && has([dated]) && !has([marked]))))
+    print('@@item expires');
 }
 function serve(request) {
   try {
@@ -150,8 +163,11 @@ class MongoReader final : public Reader {
  private:
   Result<std::vector<std::string>> marked_documents(const Database& server, Table& table, const Scan& scan) {
     const auto some = [&](const char* which, std::int64_t count) {
-      return ask(server,
-                 {{"database", table.schema}, {"name", table.name}, {"prefix", scan.prefix}, {which, count}});
+      Result<std::vector<std::string>> items =
+          ask(server,
+              {{"database", table.schema}, {"name", table.name}, {"prefix", scan.prefix}, {which, count}});
+      if (items.ok() && std::erase(*items, "expires") > 0) table.expires = true;
+      return items;
     };
     if (scan.dumps) return some("dump", std::int64_t{kDumpRowsMax + 1});
     const auto newest = [&](std::int64_t count) { return some("newest", count); };

@@ -6,10 +6,12 @@ namespace ordeal::commands {
 namespace {
 
 /// Takes the login and the endpoint. It never leaves the container, whatever host its variables name.
+/// Bitnami's secondaries have root's password only under the names with MASTER.
 constexpr std::string_view kMysqlScript = R"sh(
 unset MYSQL_HOST
 case $1 in
-  admin) user=root MYSQL_PWD=$(first MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD) ;;
+  admin) user=root MYSQL_PWD=$(first MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD \
+    MARIADB_MASTER_ROOT_PASSWORD MYSQL_MASTER_ROOT_PASSWORD) ;;
   *) user=$(first MARIADB_USER MYSQL_USER) MYSQL_PWD=$(first MARIADB_PASSWORD MYSQL_PASSWORD) ;;
 esac
 case $2 in
@@ -20,6 +22,11 @@ esac
 export MYSQL_PWD
 client=$(command -v mariadb || echo mysql)
 exec "$client" --user="${user:-root}" "$@" --default-character-set=utf8mb4 --binary-mode --batch -N)sh";
+
+/// The numbers of a server's errors begin at 1000, and those of the client at 2000.
+bool is_from_mysql_server(const Error& error) {
+  return error.message.contains("ERROR 1");
+}
 
 class MysqlReader final : public SqlReader {
  public:
@@ -39,24 +46,25 @@ class MysqlReader final : public SqlReader {
     });
     endpoints.insert(endpoints.end(), ports.begin(), ports.end());
     for (const std::string& port : ports) sighting.ports.erase(port);
-    std::optional<Error> first_error;
+    std::optional<Error> error;
     // The application's user sees less than root.
     for (const char* login : {"admin", "user"}) {
       for (const std::string& endpoint : endpoints) {
         const Database server{container, this, "", endpoint, login};
         const Result<std::string> output = query(server, "DO 1;");
         if (output.ok()) return std::vector{server};
-        first_error = first_error.value_or(output.error());
+        // A refused login tells more than a socket that is not in its usual place.
+        if (!error || (!is_from_mysql_server(*error) && is_from_mysql_server(output.error())))
+          error = output.error();
       }
     }
-    return first_error.value_or(Error());
+    return error.value_or(Error());
   }
 
  private:
-  /// The numbers of a server's errors begin at 1000, and those of the client at 2000.
   [[nodiscard]] bool answers(const Container& container, const std::string& port) const {
     const Result<std::string> said = shell_.probe(container, kMysqlScript, {"admin", port});
-    return said.ok() || said.error().message.find("ERROR 1") != std::string::npos;
+    return said.ok() || is_from_mysql_server(said.error());
   }
 
   Result<std::string> query(const Database& database, const std::string& sql) override {

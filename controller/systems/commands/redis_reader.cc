@@ -1,10 +1,12 @@
-// Reads Redis and Valkey by their own client. A script on the server goes through the keys, a few thousand at
-// a time, so that the application's commands run in between. Keys that differ only in their ids are one
-// table.
+// Reads Redis and Valkey by their own client. A script on the server goes through the keys, a few thousand or
+// a few megabytes at a time, so that the application's commands run in between. Keys that differ only in
+// their ids are one table.
 
 #include "controller/guesses/guesses.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/systems/commands/reader.h"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -12,7 +14,8 @@ namespace ordeal::commands {
 namespace {
 
 /// Takes the port, and the prefix of the marks. Without a prefix, it only logs in. The server overwrites its
-/// own arguments, but the supervisor has them too.
+/// own arguments, but the supervisor has them too. A replica in a cluster gives no rows, because it refuses
+/// to read keys, and its primary has the same.
 constexpr std::string_view kRedisScript = R"sh(
 client=$(command -v valkey-cli || command -v redis-cli) || { echo 'redis-cli is missing' >&2; exit 127; }
 ask() { "$client" -h 127.0.0.1 -p "$port" --raw "$@" < /dev/null 2>&1; }
@@ -39,8 +42,9 @@ case $said in
   *) unset REDISCLI_AUTH VALKEYCLI_AUTH ;;
 esac
 [ "$said" = PONG ] || { printf '%s\n' "$said" >&2; exit 1; }
-[ -n "$2" ] || { ask INFO memory; exit; }
+[ -n "$2" ] || { ask INFO; exit; }
 lua=$(cat) spaces=$(ask INFO keyspace)
+case $(ask INFO) in *role:slave*cluster_enabled:1*) exit ;; esac
 case $spaces in '# Keyspace'*) ;; *) printf '%s\n' "$spaces" >&2; exit 1 ;; esac
 for number in $(printf '%s\n' "$spaces" | sed -n 's/^db\([0-9]*\):.*/\1/p'); do
   cursor=
@@ -54,17 +58,30 @@ done)sh";
 
 /// Gives the next cursor, and a line for each row: the database, the key, the row's number in it, and pairs
 /// of a name and a value. A hash about one write is a row. Otherwise each entry with a mark is one. A line
-/// before it says whether it `dumps`. Each hash is then a row, and so is each other entry.
+/// before it says whether it `dumps`. Each hash is then a row, and so is each other entry. But a key that
+/// does not begin with one of `compared` is a single row with a digest, or with its size if it is large.
 constexpr std::string_view kRedisScan = R"lua(
 local cursor, prefix, lines = ARGV[1], ARGV[2], {}
-local function has(text) return dumps or text:lower():find(prefix, 1, true) end
-local function digits(letter) return ('%02x'):format(letter:byte()) end
+-- The bytes that it may still read. One that it prints costs about as much as eight.
+local budget = 4 * 1024 * 1024
+local function has(text)
+  budget = budget - #text
+  return dumps or text:lower():find(prefix, 1, true)
+end
+local digits = {}
+for byte = 0, 255 do digits[string.char(byte)] = ('%02x'):format(byte) end
+local function is_compared(key)
+  local name = ARGV[3] == '0' and key or ARGV[3] .. '/' .. key
+  for _, start in ipairs(compared) do if name:sub(1, #start) == start then return true end end
+  return not dumps
+end
 local function add(key, number, cells)
   if not has(key .. ' ' .. table.concat(cells, ' ')) then return end
   local fields = {ARGV[3], key, tostring(number)}
   for _, cell in ipairs(cells) do fields[#fields + 1] = cell end
   for i, field in ipairs(fields) do fields[i] = field:gsub('.', digits) end
   lines[#lines + 1] = table.concat(fields, '\t')
+  budget = budget - 4 * #lines[#lines]
 end
 local function is_record(key, cells)
   local only
@@ -94,20 +111,43 @@ local function read(key)
     for i, entry in ipairs(has(key .. table.concat(entries, ' ')) and entries or {}) do add(key, i, {'value', entry}) end
   end
 end
-for _ = 1, 10 do
-  local page = redis.call('SCAN', cursor, 'COUNT', 1000)
+local function digest(key)
+  local size = tonumber(redis.pcall('MEMORY', 'USAGE', key)) or 0
+  if size > 1024 * 1024 then return tostring(size) end
+  budget = budget - size
+  local is_string = redis.call('TYPE', key).ok == 'string'
+  return redis.sha1hex(redis.call(is_string and 'GET' or 'DUMP', key) or '')
+end
+for _ = 1, 500 do
+  local page = redis.call('SCAN', cursor, 'COUNT', 20)
   local keys = page[2]
   -- It fails in a cluster, and gives false for all that is not a string.
-  local values = #keys > 0 and #keys < 7000 and redis.pcall('MGET', unpack(keys)) or {}
+  local values = not dumps and #keys > 0 and #keys < 7000 and redis.pcall('MGET', unpack(keys)) or {}
   for i, key in ipairs(keys) do
-    if not values[i] then read(key) elseif has(key .. ' ' .. values[i]) then add(key, 0, {'value', values[i]}) end
+    if values[i] then add(key, 0, {'value', values[i]})
+    elseif is_compared(key) then read(key)
+    else add(key, digest(key), {}) end
   end
   cursor = page[1]
-  if cursor == '0' then break end
+  if cursor == '0' or budget <= 0 then break end
 end
 return cursor .. '\n' .. table.concat(lines, '\n'))lua";
 
 enum RedisField : std::uint8_t { kRedisDatabase, kRedisKey, kRedisNumber, kFirstRedisCell };
+
+/// Returns the line of Lua that sets the variables of kRedisScan.
+std::string redis_scan_settings(const Scan& scan) {
+  // The name of a place may be shortened or have escapes, so only its plain start is sure to be in its keys.
+  constexpr std::size_t kStartBytesMax = 40;
+  std::string starts;
+  for (const std::string& pattern : scan.compared) {
+    starts += '"';
+    for (const char byte : pattern.substr(0, std::min(pattern.find_first_of("*\\"), kStartBytesMax)))
+      starts += fmt::format("\\{:03}", static_cast<unsigned char>(byte) + 0);
+    starts += "\",";
+  }
+  return fmt::format("local dumps, compared = {}, {{{}}}", scan.dumps, starts);
+}
 
 class RedisReader final : public Reader {
  public:
@@ -117,9 +157,11 @@ class RedisReader final : public Reader {
   Result<std::vector<Database>> find(const Container& container, Sighting& sighting) override {
     std::vector<Database> servers;
     for (const std::string& port : std::set(sighting.ports)) {
-      if (port != traits().port && !answers(container, port)) continue;
+      const Result<std::string> info = shell_.probe(container, kRedisScript, {port, ""});
+      if (port != traits().port && !info.ok() && !info.error().message.contains("NOAUTH")) continue;
       sighting.ports.erase(port);
-      servers.push_back({container, this, "", port});
+      // A Sentinel has no keys.
+      if (!info.ok() || !info->contains("_mode:sentinel")) servers.push_back({container, this, "", port});
     }
     return servers;
   }
@@ -138,7 +180,7 @@ class RedisReader final : public Reader {
                                 const Scan& scan) override {
     const Result<std::string> output =
         shell_.run(server.container, kRedisScript, {server.endpoint, scan.prefix},
-                   std::string(scan.dumps ? "local dumps = true" : "local dumps = false").append(kRedisScan));
+                   redis_scan_settings(scan).append(kRedisScan));
     if (!output.ok()) return output.error();
     std::vector<Row> rows;
     std::set<Fields> seen;  // SCAN may give a key twice.
@@ -155,6 +197,8 @@ class RedisReader final : public Reader {
       Row& row = rows.emplace_back(Row{index->second, {fields[kRedisKey]}, {}});
       // The number of an entry changes when others come and go.
       if (fields[kRedisNumber] == "0") row.id = fields[kRedisKey];
+      // With its digest in the id, a key that changes is a new row. As a value, it would pass for an id.
+      if (fields.size() == kFirstRedisCell) row.id = fields[kRedisKey] + '\0' + fields[kRedisNumber];
       if (fields.size() > kFirstRedisCell + 3 && fields[kFirstRedisCell + 2] == "score" && row.id.empty())
         row.id = fields[kRedisKey] + '\0' + fields[kFirstRedisCell + 1];
       if (scan.dumps) row.cells.push_back({"name", fields[kRedisKey], true});
@@ -164,12 +208,6 @@ class RedisReader final : public Reader {
       }
     }
     return rows;
-  }
-
- private:
-  [[nodiscard]] bool answers(const Container& container, const std::string& port) const {
-    const Result<std::string> said = shell_.probe(container, kRedisScript, {port, ""});
-    return said.ok() || said.error().message.find("NOAUTH") != std::string::npos;
   }
 };
 

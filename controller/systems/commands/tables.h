@@ -80,6 +80,9 @@ struct Scan {
   bool all_rows = true;       ///< false: large tables may be read from their floor on
   bool finds_floors = false;
   bool dumps = false;  ///< every row is wanted, with its id and without its texts
+  /// Of a dump of keys: the patterns whose values are compared. Of the others, it only matters whether they
+  /// change.
+  std::vector<std::string> compared = {};
 };
 
 using Fields = std::vector<std::string>;
