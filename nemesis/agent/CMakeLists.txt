@@ -10,6 +10,7 @@ ordeal_library(agent
           target_faults.h trace/holder.h
           calls/call_faults.h calls/call_points.h calls/data_root.h calls/exit_evidence.h calls/file_call.h calls/listener.h calls/old_bytes.h
           calls/unsynced_changes.h calls/unsynced_file.h calls/unsynced_names.h calls/sends.h
+          messages/byte_stream.h messages/call_decoder.h messages/call_reader.h
           messages/conversations.h messages/message_engine.h messages/message_faults.h
           messages/message_rule.h messages/protocols.h messages/segment.h messages/statements.h
           damage.h data_files.h memory_limit.h nft_filter.h power_loss.h request_resets.h restart.h silence.h sockets.h ssh_rules.h traffic_watch.h write_watch.h
@@ -23,6 +24,8 @@ ordeal_library(agent
           target_faults.cc trace/holder.cc
           calls/call_faults.cc calls/call_points.cc calls/data_root.cc calls/exit_evidence.cc calls/file_call.cc calls/listener.cc calls/old_bytes.cc
           calls/unsynced_changes.cc calls/unsynced_file.cc calls/unsynced_names.cc calls/sends.cc
+          messages/byte_stream.cc messages/call_reader.cc messages/mongo_decoder.cc messages/mysql_decoder.cc
+          messages/postgres_decoder.cc messages/redis_decoder.cc messages/tls_decoder.cc
           messages/conversations.cc messages/message_engine.cc messages/message_faults.cc
           messages/message_rule.cc messages/protocols.cc messages/segment.cc messages/statements.cc
           damage.cc data_files.cc memory_limit.cc nft_filter.cc power_loss.cc request_resets.cc restart.cc silence.cc sockets.cc ssh_rules.cc traffic_watch.cc write_watch.cc

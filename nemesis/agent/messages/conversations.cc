@@ -1,8 +1,10 @@
 #include "nemesis/agent/messages/conversations.h"
 
 #include "common/check.h"
+#include "common/unread_calls.h"
 
 #include <algorithm>
+#include <array>
 
 namespace ordeal::agent {
 namespace {
@@ -12,6 +14,8 @@ constexpr std::size_t kConnectionsMax = 65'536;
 /// Of a connection, and of all datagrams. More are dropped.
 constexpr std::size_t kHeldPacketsMax = 10'000;
 constexpr Duration kForgetAfter = seconds(30);
+/// Those of MySQL, PostgreSQL, Redis and MongoDB.
+constexpr std::array<std::uint16_t, 4> kDatabasePorts = {3306, 5432, 6379, 27017};
 
 }  // namespace
 
@@ -20,7 +24,11 @@ void Conversations::set_rules(std::map<std::string, MessageRule> rules, RemoteRu
   const bool are_same = std::ranges::equal(
       rules, rules_, [](const auto& one, const auto& other) { return one.first == other.first; });
   for (auto& [id, rule] : rules) {
-    if (const auto old = rules_.find(id); old != rules_.end()) rule = old->second;
+    const auto old = rules_.find(id);
+    if (old == rules_.end()) continue;
+    const bool gains_reply = rule.delays_reply && !old->second.delays_reply;
+    if (rule.call && rule.shape == MessageShape::kHold && gains_reply) pass_held_call(id);
+    rule = old->second;
   }
   rules_ = std::move(rules);
   for (auto& [ends, connection] : connections_) {
@@ -34,6 +42,15 @@ void Conversations::set_rules(std::map<std::string, MessageRule> rules, RemoteRu
   // What is known of them may be from before a time in which their packets did not come here.
   if (!are_same)
     std::erase_if(connections_, [](const auto& each) { return each.second.stage == Stage::kPassing; });
+}
+
+void Conversations::pass_held_call(const std::string& fault) {
+  for (auto& [ends, connection] : connections_) {
+    if (connection.stage != Stage::kHolding || connection.fault != fault) continue;
+    for (const QueuedPacket packet : std::exchange(connection.held, {})) actions_.accept(packet);
+    connection.stage = Stage::kHoldingReply;
+    rules_.at(fault).is_list_closed = true;
+  }
 }
 
 void Conversations::end_repeat(const std::string& fault, const Ends& ends) {
@@ -168,10 +185,55 @@ std::string_view Conversations::new_data(Connection& connection, const Segment& 
   return data.substr(std::min(handshake, data.size()));
 }
 
-bool Conversations::is_chosen(MessageRule& rule, Connection& connection, std::string_view data) {
-  if (!rule.call) return rule.choose();
-  const std::optional<Statement> statement = read_statement(data, connection.prepared);
-  return statement && rule.choose(*statement);
+void Conversations::meet_calls(const Ends& ends, Connection& connection, const Segment& segment,
+                               bool from_caller, bool is_incoming) {
+  const auto applies = [&](const auto& each) {
+    const MessageRule& rule = each.second;
+    return rule.call && rule.of_clients == (from_caller == is_incoming) &&
+           rule.covers(is_incoming ? segment.from : segment.to) && rule.applies_to(std::nullopt) &&
+           rule.shape != MessageShape::kRepeat;
+  };
+  if (std::ranges::none_of(rules_, applies)) return;
+  if (!connection.reader) connection.reader = std::make_unique<CallReader>();
+  const SocketAddress& server = ends.second;
+  if (!from_caller) {
+    // Any other server may speak what it likes.
+    const bool is_database =
+        databases_.contains(server) || std::ranges::contains(kDatabasePorts, server.port);
+    if (!connection.reader->take_reply(segment) || !is_database) return;
+    for (auto& each : rules_) {
+      // Ignored: it has passed already, so it cannot be chosen.
+      if (applies(each)) static_cast<void>(each.second.choose({std::string(kUnreadableCall), true}));
+    }
+    return;
+  }
+  for (const StreamCall& call : connection.reader->take_request(segment)) {
+    if (databases_.size() < kConnectionsMax) databases_.insert(server);
+    for (const auto& each : rules_) {
+      if (applies(each)) meet_call(each.first, connection, segment, call);
+    }
+  }
+}
+
+void Conversations::meet_call(const std::string& fault, Connection& connection, const Segment& segment,
+                              const StreamCall& call) {
+  MessageRule& rule = rules_.at(fault);
+  const bool is_held = connection.stage == Stage::kHoldingReply ||
+                       (connection.stage == Stage::kHolding && connection.holds_caller);
+  if (is_held && connection.fault == fault) {
+    ++rule.queued;
+    return;
+  }
+  if (!rule.choose(call.statement) || connection.stage != Stage::kPassing) return;
+  // If all of the call has overtaken this segment, a hold would stop an earlier call instead.
+  if (rule.shape != MessageShape::kLoseReply && !is_before(call.start, segment.end())) return;
+  strike(fault, connection, segment);
+  if (connection.stage != Stage::kHolding) return;
+  connection.holds_server = false;
+  if (!is_before(segment.sequence, call.start)) return;
+  // The earlier calls of a pipeline go ahead in a packet of their own.
+  actions_.forge({segment.from, segment.to, true, segment.sequence, segment.acknowledged,
+                  Segment::kAck | Segment::kPush, segment.data.substr(0, call.start - segment.sequence)});
 }
 
 void Conversations::meet_request(Connection& connection, const Segment& segment, std::string_view data,
@@ -180,35 +242,38 @@ void Conversations::meet_request(Connection& connection, const Segment& segment,
   const std::optional<RequestLine> line = from_caller ? read_request_line(data) : std::nullopt;
   connection.is_spared = from_caller;
   for (auto& [id, rule] : rules_) {
-    if (rule.of_clients != (from_caller == is_incoming) ||
+    if (rule.call || rule.of_clients != (from_caller == is_incoming) ||
         (rule.shape == MessageShape::kStatus && connection.pipelines) ||
         !rule.covers(is_incoming ? segment.from : segment.to) || !rule.applies_to(line) ||
         (rule.shape == MessageShape::kRepeat && !line) || (!from_caller && rule.shape != MessageShape::kHold))
       continue;
     connection.is_spared = false;
-    if (!is_chosen(rule, connection, data)) continue;
-    connection.fault = id;
-    connection.stage = Stage::kAwaitingReply;
-    if (rule.shape == MessageShape::kLoseReply || rule.shape == MessageShape::kRepeat || rule.delays_reply)
-      return;
-    if (rule.shape == MessageShape::kStatus) {
-      connection.stage = Stage::kAwaitingQuiet;
-      connection.due = connection.seen + kQuietFor;
-      connection.request_start = segment.sequence;
-      connection.reply_start = segment.acknowledged;
-      if (connection.is_seen_whole) close_server({segment.from, segment.to}, connection);
-      if (!connection.is_seen_whole || connection.has_server_data) return;
-      connection.stage = Stage::kAnswered;  // It is the connection's first request.
-      ++rule.struck;
-      return;
-    }
+    if (rule.choose()) return strike(id, connection, segment);
+  }
+}
+
+void Conversations::strike(const std::string& fault, Connection& connection, const Segment& segment) {
+  MessageRule& rule = rules_.at(fault);
+  connection.fault = fault;
+  connection.stage = Stage::kAwaitingReply;
+  if (rule.shape == MessageShape::kLoseReply || rule.shape == MessageShape::kRepeat || rule.delays_reply)
+    return;
+  if (rule.shape == MessageShape::kStatus) {
+    connection.stage = Stage::kAwaitingQuiet;
+    connection.due = connection.seen + kQuietFor;
+    connection.request_start = segment.sequence;
+    connection.reply_start = segment.acknowledged;
+    if (connection.is_seen_whole) close_server({segment.from, segment.to}, connection);
+    if (!connection.is_seen_whole || connection.has_server_data) return;
+    connection.stage = Stage::kAnswered;  // It is the connection's first request.
     ++rule.struck;
-    connection.stage = Stage::kHolding;
-    connection.holds_caller = true;
-    connection.holds_server = rule.shape == MessageShape::kHold;
-    if (rule.shape == MessageShape::kDelay) connection.due = connection.seen + rule.delay;
     return;
   }
+  ++rule.struck;
+  connection.stage = Stage::kHolding;
+  connection.holds_caller = true;
+  connection.holds_server = rule.shape == MessageShape::kHold;
+  if (rule.shape == MessageShape::kDelay) connection.due = connection.seen + rule.delay;
 }
 
 void Conversations::meet_reply(Connection& connection, const Segment& segment) {
@@ -260,6 +325,7 @@ void Conversations::take_segment(QueuedPacket packet, const Segment& segment, bo
   connection.seen = now;
   const bool is_reply = !from_caller && !segment.data.empty() && !is_interim_reply(segment.data);
   const std::string_view data = from_caller ? new_data(connection, segment) : std::string_view();
+  meet_calls(ends, connection, segment, from_caller, packet.is_incoming);
   // A stream between peers may flow only towards its caller.
   if (connection.stage == Stage::kPassing &&
       (data.empty() ? is_reply && !connection.is_spared && connection.is_callers_turn
@@ -288,6 +354,7 @@ void Conversations::give_verdict(QueuedPacket packet, const Ends& ends, Connecti
     return answer(connection, segment, from_caller);
   }
   if ((connection.stage == Stage::kAwaitingQuiet && from_caller) ||
+      (connection.stage == Stage::kHoldingReply && !from_caller && !segment.data.empty()) ||
       (connection.stage == Stage::kHolding &&
        (from_caller ? connection.holds_caller : connection.holds_server)))
     return connection.held.size() < kHeldPacketsMax ? connection.held.push_back(packet)

@@ -4,13 +4,16 @@
 // nothing in those that it does not strike. Pure.
 //
 // A request is what the caller sends first, or after data of the server. Its reply is the server's next data.
+// A fault that chooses a call to a database does not go by that, but by the calls that CallReader finds.
 
+#include "nemesis/agent/messages/call_reader.h"
 #include "nemesis/agent/messages/message_rule.h"
 #include "nemesis/agent/remotes/remote_rules.h"
 
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -52,7 +55,8 @@ class Conversations {
   explicit Conversations(PacketActions& actions) : actions_(actions) {}
 
   /// By the ids of the faults. Those that stay keep their counts. What the others held is let go.
-  /// `ports` tells who has called whom.
+  /// If the hold of a call gains `reply`, the call passes, and its reply is held instead. `ports` tells who
+  /// has called whom.
   void set_rules(std::map<std::string, MessageRule> rules, RemoteRuleSettings ports = {});
   /// Lets the first reply go. Before, the copy could be served after its caller has gone on.
   void end_repeat(const std::string& fault, const Ends& ends);
@@ -69,6 +73,9 @@ class Conversations {
     kAwaitingReply,  ///< to a request that was chosen
     kLosingReply,    ///< nothing of the server reaches the caller any more
     kHolding,
+    // TCP sends nothing new after a timeout, so the calls behind a held one show only once the server has
+    // acknowledged it. In this stage it has, but its reply is held. So no new call can be a reaction to that.
+    kHoldingReply,
     kCallerReset,  ///< after a lost reply. The server does not know yet.
     // Our own reply must not be taken for that to an earlier request. So it waits until the server has closed
     // the connection without any more data.
@@ -94,8 +101,8 @@ class Conversations {
     bool holds_caller = false;
     bool holds_server = false;
     std::vector<QueuedPacket> held = {};
-    std::string request = {};   ///< to be repeated
-    std::string prepared = {};  ///< for read_statement
+    std::string request = {};                 ///< to be repeated
+    std::unique_ptr<CallReader> reader = {};  ///< null: no fault on calls covers it
   };
   struct HeldDatagram {
     QueuedPacket packet;
@@ -107,8 +114,15 @@ class Conversations {
   void take_segment(QueuedPacket packet, const Segment& segment, bool from_caller, MonotonicTime now);
   /// Gives what the caller sends for the first time.
   static std::string_view new_data(Connection& connection, const Segment& segment);
-  /// Whether a rule that applies to this request also chooses it.
-  static bool is_chosen(MessageRule& rule, Connection& connection, std::string_view data);
+  /// Lists the calls that this segment completes, and holds it if one of them is chosen.
+  void meet_calls(const Ends& ends, Connection& connection, const Segment& segment, bool from_caller,
+                  bool is_incoming);
+  void meet_call(const std::string& fault, Connection& connection, const Segment& segment,
+                 const StreamCall& call);
+  /// Moves the connections that this fault holds on to kHoldingReply.
+  void pass_held_call(const std::string& fault);
+  /// Begins the stage that the fault's shape has for a chosen request.
+  void strike(const std::string& fault, Connection& connection, const Segment& segment);
   void meet_request(Connection& connection, const Segment& segment, std::string_view data, bool from_caller,
                     bool is_incoming);
   void meet_reply(Connection& connection, const Segment& segment);
@@ -125,6 +139,7 @@ class Conversations {
   std::map<std::string, MessageRule> rules_;
   RemoteRuleSettings ports_;
   std::map<Ends, Connection> connections_;
+  std::set<SocketAddress> databases_;  ///< the servers to which a call was read. It only grows
   std::list<HeldDatagram> datagrams_;
   MonotonicTime next_due_;
 };

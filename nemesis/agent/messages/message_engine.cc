@@ -73,6 +73,7 @@ boost::json::object MessageEngine::counters(const std::string& fault) {
   if (own.call) {
     counters["calls"] = boost::json::array(own.calls.begin(), own.calls.end());
     counters["reads"] = boost::json::array(own.reads.begin(), own.reads.end());
+    counters["queued_calls"] = own.queued;
   }
   return counters;
 }

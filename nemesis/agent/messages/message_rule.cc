@@ -135,7 +135,7 @@ bool MessageRule::choose() {
 
 bool MessageRule::choose(const Statement& statement) {
   ++met;
-  if (calls.size() == kCallsListedMax) return false;
+  if (calls.size() == kCallsListedMax || is_list_closed) return false;
   calls.push_back(statement.text);
   if (!statement.may_write) reads.insert(statement.text);
   if (statement.text != call.value().text || std::ranges::count(calls, statement.text) != call->number)

@@ -69,6 +69,8 @@ struct MessageRule {
   std::uint64_t struck = 0;        ///< fewer than were chosen, if a reply has not come
   std::vector<std::string> calls;  ///< the first of those that it met, if it has a `call`
   std::set<std::string> reads;     ///< those of them that do not write
+  std::uint64_t queued = 0;        ///< the calls behind the held one on its connection, which are not listed
+  bool is_list_closed = false;     ///< the held call has passed, and only its reply is still held
 };
 
 }  // namespace ordeal::agent

@@ -90,6 +90,15 @@ std::size_t tls_handshake_size(std::string_view bytes, bool& is_unfinished) {
   return size;
 }
 
+std::size_t unanswered_size(std::string_view bytes) {
+  // COM_STMT_CLOSE, which the number of a statement follows.
+  constexpr std::string_view kClose("\x05\0\0\0\x19", 5);
+  constexpr std::size_t kCloseBytes = 9;
+  std::size_t size = 0;
+  while (size + kCloseBytes <= bytes.size() && bytes.substr(size).starts_with(kClose)) size += kCloseBytes;
+  return size;
+}
+
 std::optional<DnsQuery> read_dns_query(std::string_view bytes) {
   constexpr std::uint32_t kReplyOrOpcode = 0xF8;
   if (bytes.size() < kDnsHeaderBytes || (number_in(bytes, 2, 1) & kReplyOrOpcode) != 0 ||

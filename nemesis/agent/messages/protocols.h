@@ -1,5 +1,5 @@
 #pragma once
-// What faults on messages need to know of HTTP, TLS and DNS. Pure, and safe for any bytes.
+// What faults on messages need to know of HTTP, TLS, MySQL and DNS. Pure, and safe for any bytes.
 
 #include <cstdint>
 #include <optional>
@@ -29,6 +29,9 @@ struct RequestLine {
 /// The length of the records of a TLS handshake with which the bytes begin. The last may go on beyond them.
 /// `is_unfinished`: the caller has begun a handshake. In TLS 1.3, its last record looks like data.
 [[nodiscard]] std::size_t tls_handshake_size(std::string_view bytes, bool& is_unfinished);
+
+/// The length of the messages with which the bytes begin, and to which a MySQL server sends no reply.
+[[nodiscard]] std::size_t unanswered_size(std::string_view bytes);
 
 struct DnsQuery {
   std::string name;           ///< in lower case, without the last dot

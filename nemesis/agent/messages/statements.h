@@ -1,8 +1,8 @@
 #pragma once
-// Names the calls that an application makes to PostgreSQL, MySQL, MongoDB or Redis, from the first packet of
-// each. A name has no values, so a request makes calls of the same names each time, and no password is kept.
-// Pure, and safe for any bytes.
+// Names the calls that an application makes to PostgreSQL, MySQL, MongoDB or Redis. A name has no values, so
+// a request makes calls of the same names each time, and no password is kept. Pure, and safe for any bytes.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,11 +14,14 @@ struct Statement {
   bool may_write = false;  ///< or commit. True if that cannot be seen
 };
 
-/// None: the bytes are a login, only prepare a statement, or belong to another protocol. `prepared` keeps the
-/// SQL of the connection's previous call, if that prepared it.
-[[nodiscard]] std::optional<Statement> read_statement(std::string_view bytes, std::string& prepared);
+enum class SqlDialect : std::uint8_t { kPostgres, kMysql };
 
-/// The length of the messages with which the bytes begin, and to which the server sends no reply.
-[[nodiscard]] std::size_t unanswered_size(std::string_view bytes);
+/// None: it is empty or only a comment, as the pings of some drivers are.
+[[nodiscard]] std::optional<Statement> sql_statement(std::string_view sql, SqlDialect dialect);
+/// Stands for a statement that was prepared before the agent began to watch.
+[[nodiscard]] Statement earlier_statement();
+/// None: the command only logs in, or looks after the connection. `collection` and `key` may be empty.
+[[nodiscard]] std::optional<Statement> mongo_statement(std::string_view command, std::string_view collection);
+[[nodiscard]] std::optional<Statement> redis_statement(std::string_view command, std::string_view key);
 
 }  // namespace ordeal::agent

@@ -39,4 +39,4 @@ ordeal_test(agent_links_test
 add_dependencies(agent_links_test ordeal-agent agent_dummy_node)
 
 ordeal_test(agent_calls_test SOURCES disk_model_test.cc exit_evidence_test.cc tracee_test.cc unsynced_changes_test.cc DEPS ordeal::agent LABEL integration)
-ordeal_test(agent_messages_test SOURCES conversations_test.cc statements_test.cc DEPS ordeal::agent)
+ordeal_test(agent_messages_test SOURCES conversations_test.cc database_calls_test.cc statements_test.cc DEPS ordeal::agent)

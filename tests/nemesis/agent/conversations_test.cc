@@ -226,6 +226,12 @@ TEST_F(Calls, AStreamIsHeldAgainWhileAnotherFaultStays) {
   }
 }
 
+TEST(MessageReaders, ClosingAMysqlStatementAsksForNoReply) {
+  const std::string commit = "\7\0\0\0\3COMMIT"s;
+  EXPECT_EQ(unanswered_size("\5\0\0\0\x19\1\0\0\0"s + commit), 9U);
+  EXPECT_EQ(unanswered_size(commit), 0U);
+}
+
 TEST(MessageReaders, TakeMutatedMessages) {
   Rng rng(1);
   int requests = 0;
