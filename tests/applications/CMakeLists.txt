@@ -32,7 +32,7 @@ set_tests_properties(readers_mariadb_test readers_documents_test parse_server_te
                      PROPERTIES LABELS long TIMEOUT 3600 RUN_SERIAL TRUE ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)
 application_test(races_pods_test k8s races_test.py Pods long 1200)
 ordeal_add_test(NAME races_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/races_test.py Short)
-ordeal_add_test(NAME races_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/races_test.py Long)
+ordeal_add_test(NAME races_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/races_test.py Long Counter)
 ordeal_add_test(NAME races_real_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real/with python3 -B
                                              ${CMAKE_CURRENT_SOURCE_DIR}/races_test.py Till Forms WordPress Redmine)
 set_tests_properties(races_test PROPERTIES LABELS integration TIMEOUT 600 ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal>)

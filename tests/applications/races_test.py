@@ -1,6 +1,7 @@
 """`ordeal races`. ORDEAL names the program.
 
-Short and Long need PostgreSQL on this machine. Run Pods in `with k8s`, and the others in `real/with`.
+Short and Long need PostgreSQL on this machine, and Counter needs Redis.
+Run Pods in `with k8s`, and the others in `real/with`.
 """
 
 import glob
@@ -116,9 +117,48 @@ def top_up(connect, reference):
         self.assertEqual(self.play(1, "--only", "top-up lose-reply *"),
                          {("top-up", "duplicated", "payments")})
 
+    def test_a_long_statement_is_held(self):
+        wallet = self.folder / "wallet.py"
+        wallet.write_text(wallet.read_text().replace('"INSERT INTO u', '" " * 20000 + "INSERT INTO u'))
+        self.assertEqual(self.play(1, "--only", "sign-up double-click at INSERT users"),
+                         {("sign-up", "duplicated", "users")})
+
+    def test_encrypted_calls_are_held_and_named_as_not_checked(self):
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=db",
+                        "-keyout", "key", "-out", "cert"], cwd=self.folder, check=True, capture_output=True)
+        self.edit('-k, "",', f'-k, "", -l, -c, "ssl_key_file={self.folder}/key", '
+                             f'-c, "ssl_cert_file={self.folder}/cert",')
+        server = self.folder / "server.py"
+        server.write_text(server.read_text().replace('"disable"', '"require"'))
+        self.assertEqual(self.play(1, "--only", "sign-up double-click at an encrypted call #4"),
+                         {("sign-up", "duplicated", "users")})
+        self.assertIn("calls of `sign-up`, because they are encrypted", self.said)
+
     def test_the_lesson(self):
         done = self.ordeal("learn", "test", "--only", "19")
         self.assertEqual(done.returncode, 0, done.stdout)
+
+
+class Counter(Races):
+    source = HERE / "counter"
+    system = "."
+
+    def setUp(self):
+        if not shutil.which("redis-server"):
+            self.skipTest("Redis is missing")
+        super().setUp()
+
+    def test_a_call_in_a_pipeline_is_held_after_those_before_it(self):
+        self.assertEqual(self.play(1, "--only", "pipelined two-users at DECR*"),
+                         {("pipelined", "lost-update", "read")})
+
+    def test_a_round_on_a_shared_connection_is_not_checked(self):
+        self.play(2, "--only", "shared two-users at SET*")
+        self.assertIn("`shared two-users at SET count`, because the second request waited behind", self.said)
+
+    def test_a_request_that_waits_for_a_lock_is_checked(self):
+        self.assertEqual(self.play(0, "--only", "locked two-users at SET*"), set())
+        self.assertNotIn("same connection", self.said)
 
 
 class Till(Races):

@@ -51,6 +51,7 @@ void json_fields(JsonFields& json, RacePlay& play) {
   json.field("took", play.took);
   json.field_if_set("held", play.held);
   json.field_if_set("second_waited", play.second_waited);
+  json.field_if_set("shared_connection", play.shared_connection);
   json.field_if_set("calls", play.calls);
   json.field_if_set("settled", play.settled);
   json_fields(json, play.reading);

@@ -68,6 +68,8 @@ struct RacePlay {
   std::vector<DatabaseCall> calls = {};  ///< They are in order, and end at the release.
   Duration settled = {};                 ///< The change was whole this long after the last reply.
   ChangeReading reading = {};
+  /// The second request waited because its own call stood behind the held one, on the same connection.
+  bool shared_connection = false;
 
   [[nodiscard]] bool is_trial() const { return timing > Timing::kReversed; }
   [[nodiscard]] std::int64_t acknowledged() const { return std::ranges::count(errors, ""); }

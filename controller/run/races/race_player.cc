@@ -9,6 +9,8 @@ namespace {
 
 constexpr Duration kReadChangeTimeout = seconds(60);
 constexpr Duration kReadChangeRest = milliseconds(200);
+/// The caller's kernel gets this long to send the calls that have waited behind a held one.
+constexpr Duration kReplyHold = milliseconds(50);
 
 std::size_t count_senders(const RacePlay& play) {
   if (play.senders == Senders::kNobody) return 0;
@@ -25,6 +27,10 @@ bool has_met_call(const Value& totals, const RacePlay& play) {
   return play.call && detail_number(totals.member(node_name(play.call->node)), "struck_messages") > 0;
 }
 
+std::int64_t count_queued_calls(const Value& totals, const RacePlay& play) {
+  return play.call ? detail_number(totals.member(node_name(play.call->node)), "queued_calls") : 0;
+}
+
 }  // namespace
 
 void RacePlayer::enter(Stage next) {
@@ -39,6 +45,7 @@ void RacePlayer::begin(PlayOrder order, Cast cast, Now now, RunOutput& output) {
   order_.play.errors.resize(count_senders(order_.play));
   sent_ = ended_ = 0;
   has_second_ended_ = false;
+  reply_held_since_.reset();
   still_since_.reset();
   ask_reader(kBeginPlay, now, output);
 }
@@ -56,6 +63,17 @@ void RacePlayer::ask_agents(decltype(EnvironmentRequest::verb) verb, RunOutput& 
   ORDEAL_CHECK(!asked_);
   answer_.reset();
   asked_ = faults_.ask(std::move(verb), output);
+}
+
+void RacePlayer::apply_fault(bool holds_reply, RunOutput& output) {
+  const RacePlay& play = order_.play;
+  MessageFault fault{.shape = play.timing == Timing::kLostReply ? "lose-reply" : "hold"};
+  fault.keys.reply = holds_reply;
+  // A hold that chooses no call only lists the calls.
+  fault.call = play.call ? CallChoice{play.call->text, play.call->number} : CallChoice();
+  const std::vector<NodeId> nodes = play.call ? std::vector{play.call->node} : cast_.stores;
+  ask_agents(ApplyFault{fault_, RemoteFault{nodes, std::string(kToPeers), false, {}, std::move(fault)}},
+             output);
 }
 
 void RacePlayer::remove_fault(RunOutput& output) {
@@ -78,6 +96,7 @@ void RacePlayer::take_totals(const Value& totals) {
   RacePlay& play = order_.play;
   // A call that came must not look like one that did not, even if no hold was timed.
   if (has_met_call(totals, play)) play.held = std::max(play.held, nanoseconds(1));
+  play.shared_connection = play.second_waited && count_queued_calls(totals, play) > queued_at_hold_;
   for (const auto& [node, own] : totals.as_map() != nullptr ? *totals.as_map() : Value::Map()) {
     const std::vector<std::string> reads = detail_texts(own, "reads");
     std::map<std::string, std::uint32_t> counts;
@@ -115,13 +134,8 @@ bool RacePlayer::run_begin(RunOutput& output) {
   }
   before_ = answer.value.member("before");
   if (play.call || (order_.lists_calls && !cast_.stores.empty() && why_no_holds_.empty())) {
-    MessageFault fault{.shape = play.timing == Timing::kLostReply ? "lose-reply" : "hold"};
-    // A hold that chooses no call only lists the calls.
-    fault.call = play.call ? CallChoice{play.call->text, play.call->number} : CallChoice();
-    const std::vector<NodeId> nodes = play.call ? std::vector{play.call->node} : cast_.stores;
     ++fault_;
-    ask_agents(ApplyFault{fault_, RemoteFault{nodes, std::string(kToPeers), false, {}, std::move(fault)}},
-               output);
+    apply_fault(/*holds_reply=*/false, output);
     is_injected_ = true;
   }
   enter(Stage::kInject);
@@ -152,6 +166,7 @@ bool RacePlayer::run_first(Now now, RunOutput& output) {
   if (asked_) return false;
   if (has_met_call(answer_.value().measured, order_.play)) {
     held_since_ = now.monotonic;
+    queued_at_hold_ = count_queued_calls(answer_->measured, order_.play);
     if (order_.play.timing == Timing::kHeld) send_next(now, output);
     enter(Stage::kHold);
     return true;
@@ -172,6 +187,17 @@ bool RacePlayer::run_hold(MonotonicTime now, RunOutput& output) {
   if (!is_over && now < held_since_ + order_.hold) return false;
   order_.play.held = now - held_since_;
   order_.play.second_waited = sent_ == 2 && !has_second_ended_;
+  if (order_.play.second_waited) apply_fault(/*holds_reply=*/true, output);
+  enter(Stage::kHoldReply);
+  return true;
+}
+
+/// If the second request waits, this shows whether it waits for the held connection. TCP may keep its call
+/// back until the held one has arrived. The first request gets no reply meanwhile, so it makes no new call.
+bool RacePlayer::run_hold_reply(MonotonicTime now, RunOutput& output) {
+  if (asked_) return false;
+  reply_held_since_ = reply_held_since_.value_or(now);
+  if (order_.play.second_waited && now < *reply_held_since_ + kReplyHold) return false;
   remove_fault(output);
   enter(Stage::kRelease);
   return true;
@@ -236,6 +262,8 @@ bool RacePlayer::run_stage(Now now, RunOutput& output) {
       return run_first(now, output);
     case Stage::kHold:
       return run_hold(now.monotonic, output);
+    case Stage::kHoldReply:
+      return run_hold_reply(now.monotonic, output);
     case Stage::kRelease:
       return run_release(now.monotonic);
     case Stage::kSecond:

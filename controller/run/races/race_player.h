@@ -53,6 +53,7 @@ class RacePlayer {
     kInject,
     kFirst,
     kHold,
+    kHoldReply,
     kRelease,
     kSecond,
     kEnd,
@@ -66,6 +67,7 @@ class RacePlayer {
   bool run_inject(Now now, RunOutput& output);
   bool run_first(Now now, RunOutput& output);
   bool run_hold(MonotonicTime now, RunOutput& output);
+  bool run_hold_reply(MonotonicTime now, RunOutput& output);
   bool run_release(MonotonicTime now);
   bool run_end(MonotonicTime now, RunOutput& output);
   bool run_read(Now now, RunOutput& output);
@@ -74,6 +76,8 @@ class RacePlayer {
   void send_next(Now now, RunOutput& output);
   void ask_reader(const char* f, Now now, RunOutput& output);
   void ask_agents(decltype(EnvironmentRequest::verb) verb, RunOutput& output);
+  /// `holds_reply`: the held call passes, and its reply is held instead.
+  void apply_fault(bool holds_reply, RunOutput& output);
   void remove_fault(RunOutput& output);
   void take_totals(const Value& totals);
   /// All requests so far have ended, and their work in the background has had its time.
@@ -101,6 +105,9 @@ class RacePlayer {
   bool has_second_ended_ = false;
   MonotonicTime last_end_;
   MonotonicTime held_since_;
+  /// This many calls stood behind the held one before the second request was sent.
+  std::int64_t queued_at_hold_ = 0;
+  std::optional<MonotonicTime> reply_held_since_;
   MonotonicTime next_read_;
   /// Every reading since then has shown the same change.
   std::optional<MonotonicTime> still_since_;

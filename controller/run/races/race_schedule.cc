@@ -1,6 +1,7 @@
 #include "controller/run/races/race_schedule.h"
 
 #include "common/text_parts.h"
+#include "common/unread_calls.h"
 #include "common/user_text.h"
 #include "controller/plan/round_choice.h"
 #include "nemesis/faults/file_point.h"
@@ -50,6 +51,8 @@ std::vector<DatabaseCall> usual_calls(const RaceEvidence& evidence) {
     std::erase_if(calls, [&](const auto& call) {
       return std::ranges::count(evidence.plays()[listing].calls, call) == 0;
     });
+  // The agent learns of such a call only from its reply, which is too late for a hold.
+  std::erase_if(calls, [](const DatabaseCall& call) { return call.text == kUnreadableCall; });
   return calls;
 }
 

@@ -4,6 +4,7 @@
 #include "checkers/simple/judging.h"
 #include "checkers/simple/stall_times.h"
 #include "common/byte_text.h"
+#include "common/unread_calls.h"
 #include "common/user_text.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/run/races/race_evidence.h"
@@ -13,10 +14,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <array>
+
 namespace ordeal::verdict {
 namespace {
 
 using report::RoundOutcome;
+
+constexpr std::string_view kSharedConnection =
+    "the second request waited behind the held call, on the same connection";
 
 struct PlayedRound {
   std::string name;
@@ -124,6 +130,26 @@ Value::List race_findings(const PlayedRaces& races) {
   return values;
 }
 
+void name_unread_calls(const std::string& request, const RaceEvidence& evidence, FindingBuilder& builder) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 3> kReasons = {
+      {{kEncryptedCall,
+        "they are encrypted. They were held only by their position. Turn TLS off in the copy, as with "
+        "`sslmode=disable` for PostgreSQL, `--ssl-mode=DISABLED` for MySQL or `tls=false` for MongoDB"},
+       {kCompressedCall,
+        "they are compressed. They were held only by their position. Turn off the driver's option `compress` "
+        "or `compressors` in the copy"},
+       {kUnreadableCall, "they fit no protocol that Ordeal reads. They were not held"}}};
+  for (const auto& [text, why] : kReasons) {
+    const auto listings = std::ranges::count_if(evidence.plays(), [&](const RacePlay& play) {
+      return play.is_sample && std::ranges::contains(play.calls, text, &DatabaseCall::text);
+    });
+    // A single listing may have begun in the middle of somebody else's call.
+    if (listings > 1)
+      builder.leave_unchecked("calls-unheld",
+                              fmt::format("the statements in some calls of `{}`, because {}", request, why));
+  }
+}
+
 void name_unchecked(const std::string& request, const RaceEvidence& evidence, FindingBuilder& builder) {
   const auto leave = [&](const std::set<std::string>& tables, std::string_view cause) {
     if (tables.empty()) return;
@@ -145,6 +171,7 @@ void name_unchecked(const std::string& request, const RaceEvidence& evidence, Fi
   leave(evidence.uneven_columns(), "the amount varies also without a race. A `check` can test it");
   leave(set_aside, "that looks like a time or an id. A `check` can test it");
   leave(caches, "that may be a cache. If it is data, name it in `footprint`");
+  name_unread_calls(request, evidence, builder);
   if (calls == 0)
     builder.leave_unchecked(
         "calls-unheld",
@@ -156,10 +183,13 @@ void name_unchecked(const std::string& request, const RaceEvidence& evidence, Fi
                             fmt::format("the calls of `{}` after its first {}", request, kCallsListedMax));
 }
 
-std::string doubt_of_trial(const RacePlay& play) {
+std::string doubt_of_trial(const RaceEvidence& evidence, std::size_t index) {
+  const RacePlay& play = evidence.plays()[index];
   if (!play.problem.empty()) return play.problem;
   if (play.call && play.held == Duration()) return "the request did not make this call";
   if (play.acknowledged() == 0 && play.senders != Senders::kOne) return "both requests were refused";
+  // The requests run side by side after the release, so they may still race.
+  if (play.shared_connection && evidence.differences(index).empty()) return std::string(kSharedConnection);
   return "";
 }
 
@@ -169,12 +199,23 @@ std::string doubt_of(const PlayedRound& round) {
   if (!round.evidence->why_untestable().empty()) return "the request cannot be tested";
   std::string why;
   for (const std::size_t index : round.plays) {
-    const RacePlay& play = plays[index];
-    if (!play.is_trial()) continue;
-    why = doubt_of_trial(play);
+    if (!plays[index].is_trial()) continue;
+    why = doubt_of_trial(*round.evidence, index);
     if (why.empty()) break;
   }
   return why;
+}
+
+void name_shared_connections(const PlayedRaces& races, FindingBuilder& builder) {
+  std::vector<std::string> names;
+  for (const PlayedRound& round : races.rounds) {
+    if (doubt_of(round) == kSharedConnection) names.push_back(fmt::format("`{}`", round.name));
+  }
+  if (names.empty()) return;
+  builder.leave_unchecked(
+      "calls-unheld",
+      fmt::format("{}, because {}. Run two replicas of the component that makes the call",
+                  terminal_text(fmt::to_string(fmt::join(names, ", ")), 1000), kSharedConnection));
 }
 
 }  // namespace
@@ -201,6 +242,7 @@ void judge_races(const RoundFacts& facts, Decision& decision) {
           fmt::format("the request `{}` was not tested{}", request,
                       why.empty() ? ", because no trial took effect" : ". The line `not checked` says why"));
   }
+  name_shared_connections(races, builder);
   for (const auto& [name, why] : left_out)
     builder.leave_unchecked("stores", fmt::format("{}, because {}", terminal_text(name), why));
   Value::List findings = race_findings(races);
