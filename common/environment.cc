@@ -27,6 +27,9 @@ struct Describe {
   Value::Map operator()(const PartitionFault& fault) const {
     Value::Map map{{"cuts", pairs(fault.cuts)}};
     if (fault.reject) map.emplace("reject", true);
+    if (fault.hosts.empty()) return map;
+    map.emplace("isolated", JsonFields::value_of(fault.isolated));
+    map.emplace("hosts", JsonFields::value_of(fault.hosts));
     return map;
   }
   Value::Map operator()(const KillFault& fault) const {

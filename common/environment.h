@@ -31,8 +31,10 @@ struct Cut {
 };
 
 struct PartitionFault {
-  std::vector<Cut> cuts;  ///< sorted, no duplicates, never from a node to itself
-  bool reject = false;    ///< the sender gets a TCP reset or an ICMP error instead of silence
+  std::vector<Cut> cuts;                ///< sorted, no duplicates, never from a node to itself
+  bool reject = false;                  ///< the sender gets a TCP reset or an ICMP error instead of silence
+  std::vector<NodeId> isolated = {};    ///< the nodes that lose `hosts` too
+  std::vector<std::string> hosts = {};  ///< outside the cluster; each is a value of RemoteFault::to
 };
 /// The node's process gets SIGKILL and stays down; removing the fault starts it again and waits until it
 /// answers.

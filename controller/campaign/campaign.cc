@@ -109,7 +109,8 @@ Result<env::FaultSupport> ask_faults(const CampaignOptions& options) {
     return support;
   }
   Result<env::FaultSupport> support = options.place->ask_faults(options.programs);
-  if (support.ok()) support->runs_commands = options.place->runs_commands;
+  if (support.ok()) support->confines_controller = support->runs_commands = options.place->runs_commands;
+  if (support.ok() && options.plan.system.members) support->kinds["members"].available = true;
   if (support.ok() && runs_local_programs(options))
     support->limit_to_programs(options.system->programs(options.plan));
   return support;

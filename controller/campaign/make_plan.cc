@@ -277,6 +277,7 @@ Status name_nodes_of_system(const SystemDescription& system, const PlanOptions& 
     return invalid_argument(fmt::format("{} is {}, but the application has {} replicas. Remove it",
                                         options.nodes ? "--nodes" : "`nodes` in the plan", asked,
                                         plan.nodes));
+  made.notes = notes_on_names(*replicas, plan);
   const std::optional<PlanProblem> problem = resolve_names(*replicas, plan);
   if (!problem) return {};
   const std::string place = place_in_plan(options, made, problem->path);

@@ -49,6 +49,7 @@ struct MadePlan {
   Plan plan;
   std::string given = {};  ///< text of the plan file; empty when there was none
   std::shared_ptr<const env::SystemUnderTest> system = nullptr;  ///< null unless the plan names a folder
+  std::vector<std::string> notes = {};  ///< on what the user may have meant differently
 };
 
 /// kInvalidArgument and kNotFound say what to correct.

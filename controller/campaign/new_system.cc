@@ -6,6 +6,7 @@
 #include "controller/store/store.h"
 #include "controller/systems/application/read_application.h"
 #include "controller/systems/external/included_clients.h"
+#include "nemesis/faults/remote_fault.h"
 #include "os/files.h"
 #include "workloads/options.h"
 
@@ -134,6 +135,9 @@ std::string source_lines(const ApplicationSource& source, const fs::path& folder
       source.kind == SourceKind::kChart
           ? fmt::format("chart: {{path: {}, values: []}}", list)
           : fmt::format("{}: {}", source.kind == SourceKind::kCompose ? "compose" : "manifests", list);
+  if (!source.allowed.empty())
+    text +=
+        fmt::format("\nallow: {}  # its Role shows that it uses the API server", yaml_list(source.allowed));
   if (source.left_out.empty()) return text;
   return fmt::format("{}\nleave_out: {}  # a private copy cannot contain these", text,
                      yaml_list(source.left_out));
@@ -185,6 +189,7 @@ Result<NewApplication> write_application(const fs::path& folder, const fs::path&
   source->left_out.assign(application->dispensable.begin(), application->dispensable.end());
   if (!source->left_out.empty()) application = env::read_application(*source, "/", name);
   if (!application.ok()) return application.error();
+  if (application->has_role) source->allowed = {std::string(kApiServer)};
   const env::Entry& entry = application->entries.front();
   std::vector<std::string> others;
   for (const env::Entry& other : application->entries) {

@@ -181,6 +181,19 @@ class Cluster {
   /// node's own. An error: the Service has none.
   [[nodiscard]] virtual Result<std::string> route(NodeId /*node*/) { return std::string(); }
   [[nodiscard]] virtual Placement placement() const { return {}; }
+
+  // For the faults whose commands run beside Ordeal.
+  /// The values of the placeholders `pod`, `machine`, `zone` and `namespace` that the node has just now.
+  [[nodiscard]] virtual std::map<std::string, std::string> whereabouts(NodeId /*node*/) const { return {}; }
+  /// The variables, as NAME=VALUE, that lead the platform's own tools to this cluster.
+  [[nodiscard]] virtual Result<std::vector<std::string>> tool_environment() const {
+    return std::vector<std::string>();
+  }
+  /// Between a call with true and one with false, the platform may replace any node.
+  virtual void expect_replacements(bool /*expected*/) {}
+  /// Whether no node is being replaced.
+  [[nodiscard]] virtual bool has_all_nodes() const { return true; }
+
   /// The words that run a command in the node's container, also once that is replaced. Empty: it has none.
   [[nodiscard]] virtual std::vector<std::string> exec_prefix(NodeId /*node*/) const { return {}; }
 

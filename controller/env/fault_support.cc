@@ -168,8 +168,8 @@ Status FaultSupport::check(std::string_view fault, std::string_view shape) const
   if (kind == kinds.end() && fault_traits(fault).is_only_for_pods())
     return unsupported(
         "it works only on attached pods, as with --attach deployment/NAME, and in the copy of a chart");
-  if (kind == kinds.end() || !is_for_real_nodes(fault, shape))
-    return unsupported("it is not supported on real nodes");
+  if (!is_for_real_nodes(fault, shape)) return unsupported("it is not supported on real nodes");
+  if (kind == kinds.end()) return unsupported("this environment does not have it");
   if (!kind->second.available) return unsupported(kind->second.detail);
   const std::vector<std::string>& shapes = kind->second.shapes;
   if (shape.empty() || shapes.empty() || fault != carried_out_as ||
@@ -195,11 +195,13 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   }
   if (plan.packets_by_tc && !netem.ok())
     return PlanProblem{"faults.packets", fmt::format("is tc, but {}", netem.error().message)};
-  if (const auto place = find_place_target(plan); place && !places.ok())
-    return PlanProblem{place->first, fmt::format("is {}, but {}", place->second, places.error().message)};
+  for (const auto& [path, target] : place_targets(plan)) {
+    if (!places.ok()) return PlanProblem{path, fmt::format("is {}, but {}", target, places.error().message)};
+  }
   for (const auto& [path, request] : listed_faults(plan)) {
-    if (request.to.empty() && !request.reject) continue;
-    const auto kind = kinds.find(request.to.empty() ? "reject" : "dependency");
+    const bool is_remote = !request.to.empty() || (request.hosts && !request.hosts->empty());
+    if (!is_remote && !request.reject) continue;
+    const auto kind = kinds.find(is_remote ? "dependency" : "reject");
     if (kind != kinds.end() && kind->second.available) continue;
     return PlanProblem{
         path + ".fault",
@@ -211,9 +213,14 @@ std::optional<PlanProblem> FaultSupport::find_problem(const Plan& plan) const {
   std::optional<PlanProblem> problem = find_problem_of_place(
       fitted, [&](const std::string& fault, const std::string& shape) -> std::optional<std::string> {
         if (find_fault(fault, shape) == nullptr || is_own_fault(plan, fault)) {
+          if (std::ranges::count(plan.system.controller_faults, fault) > 0) {
+            if (!confines_controller) return std::nullopt;
+            return "with local nodes, nothing outlives Ordeal to run its heal. Remove `where: controller` "
+                   "from system.yaml";
+          }
           if (runs_commands) return std::nullopt;
           return "faults that system.yaml declares work only with --env local or in the copy of an "
-                 "application, and not with --attach";
+                 "application. With --attach, they need `where: controller`";
         }
         const Status possible = check(fault, shape);
         return possible.ok() ? std::nullopt : std::optional(possible.error().message);

@@ -21,9 +21,10 @@ struct FaultSupport {
   std::map<std::string, Kind, std::less<>> kinds;  ///< by the name of the fault in a plan
   /// The kinds that differ for a static or Go program, which the agent traces.
   std::map<std::string, Kind, std::less<>> traced = {};
-  std::string build;           ///< of the agent that answered, as os::version_and_commit gives it
-  bool is_traced = false;      ///< the agent that answered runs beside such a program
-  bool runs_commands = false;  ///< the faults that a system declares as commands work here
+  std::string build;                 ///< of the agent that answered, as os::version_and_commit gives it
+  bool is_traced = false;            ///< the agent that answered runs beside such a program
+  bool runs_commands = false;        ///< the faults that a system declares as commands work here
+  bool confines_controller = false;  ///< to namespaces that end with it
   /// Whether the targets `machine` and `zone` work.
   Status places = Error{ErrorCode::kUnsupported, "only pods have one. Name the nodes instead"};
   /// Whether the agents can listen to the nodes' file calls.

@@ -62,14 +62,27 @@ bool has_own_name(const std::string& text) {
 
 using NameTable = std::map<std::string, std::string, std::less<>>;
 
+constexpr const char* kPodPrefix = "pod/";
+
+bool is_named_by_pod(const Replica& replica) {
+  return !replica.numbered_name.empty() && replica.numbered_name != replica.name;
+}
+
 NameTable name_table(const std::vector<Replica>& replicas) {
   NameTable names;
   for (std::uint32_t i = 0; i < replicas.size(); ++i) {
     std::string& nodes = names[replicas[i].component];
     nodes += (nodes.empty() ? "" : ",") + node_name(NodeId(i + 1));
   }
-  for (std::uint32_t i = 0; i < replicas.size(); ++i)
-    names.try_emplace(replicas[i].name, node_name(NodeId(i + 1)));
+  for (const auto name : {&Replica::numbered_name, &Replica::name}) {
+    for (std::uint32_t i = 0; i < replicas.size(); ++i) {
+      if (!(replicas[i].*name).empty()) names.try_emplace(replicas[i].*name, node_name(NodeId(i + 1)));
+    }
+  }
+  for (std::uint32_t i = 0; i < replicas.size(); ++i) {
+    if (is_named_by_pod(replicas[i]))
+      names.try_emplace(kPodPrefix + replicas[i].name, node_name(NodeId(i + 1)));
+  }
   return names;
 }
 
@@ -98,7 +111,8 @@ std::optional<PlanProblem> resolve_text(const NameTable& names, const NamingText
 /// A component stays, because it may have further addresses. The environment looks those up.
 void resolve_remote(const std::vector<Replica>& replicas, std::string& to) {
   const std::string name = to.substr(0, to.find(':'));
-  const auto replica = std::ranges::find(replicas, name, &Replica::name);
+  auto replica = std::ranges::find(replicas, name, &Replica::numbered_name);
+  if (name.empty() || replica == replicas.end()) replica = std::ranges::find(replicas, name, &Replica::name);
   if (replica == replicas.end() || std::ranges::count(replicas, name, &Replica::component) > 0) return;
   const bool is_alone = std::ranges::count(replicas, replica->component, &Replica::component) == 1;
   const NodeId node(static_cast<std::uint32_t>(replica - replicas.begin() + 1));
@@ -181,6 +195,24 @@ std::optional<PlanProblem> resolve_names(const std::vector<Replica>& replicas, P
   return std::nullopt;
 }
 
+std::vector<std::string> notes_on_names(const std::vector<Replica>& replicas, Plan plan) {
+  std::set<std::string> used;
+  for (const NamingText& naming : naming_texts(plan)) {
+    for (const auto& [word, separator] : split_target(*naming.text)) used.insert(word);
+  }
+  std::vector<std::string> notes;
+  for (const Replica& replica : replicas) {
+    const std::string& word = replica.numbered_name;
+    if (is_named_by_pod(replica) && used.contains(word) &&
+        std::ranges::contains(replicas, word, &Replica::name))
+      notes.push_back(
+          fmt::format("a plan counts replicas from 1, so its {0} is the pod {1}. For the pod {0}, "
+                      "write {2}{0}",
+                      word, replica.name, kPodPrefix));
+  }
+  return notes;
+}
+
 Plan with_example_names(Plan plan) {
   if (!system_kind(plan).has_folder) return plan;
   for (const NamingText& naming : naming_texts(plan)) {
@@ -204,6 +236,9 @@ std::vector<FaultRequest> deck_of(const Plan& plan, const Roles& roles, const De
     const FaultKind drawn = fault_traits(kind).kind;
     if (aims_at_connections(random, drawn)) {
       add_network_faults(kind, dependencies, deck);
+      for (const std::string& host : plan.system.allowed_hosts) {
+        if (drawn == FaultKind::kPartition) deck.push_back({kind, "", "all", {}, host});
+      }
       if (drawn == FaultKind::kRequest) add_provider_faults(kind, stand_ins_of(plan), dependencies, deck);
       continue;
     }

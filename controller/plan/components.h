@@ -19,6 +19,8 @@ struct Replica {
   std::string component;
   std::string name;
   std::optional<Duration> grace = {};  ///< of a clean stop, if its platform gives one
+  /// In a copy: by its place in the component, from 1. In a plan, that outranks the name of a pod.
+  std::string numbered_name = {};
 };
 
 using Roles = std::map<std::string, std::vector<NodeId>>;
@@ -35,6 +37,9 @@ using Dependencies = std::set<std::pair<std::string, std::string>>;
 
 /// Replaces the names in the plan's faults. `replicas`: n1 first. Reports a name that means nothing.
 [[nodiscard]] std::optional<PlanProblem> resolve_names(const std::vector<Replica>& replicas, Plan& plan);
+
+/// A sentence for each name in the plan that means another replica than the pod of that name.
+[[nodiscard]] std::vector<std::string> notes_on_names(const std::vector<Replica>& replicas, Plan plan);
 
 /// The plan with a target that fits anywhere in place of each name, for checks before the system is known.
 [[nodiscard]] Plan with_example_names(Plan plan);

@@ -41,14 +41,15 @@ bool has_changes(const Plan& plan) {
   });
 }
 
-std::optional<std::pair<std::string, std::string>> find_place_target(const Plan& plan) {
+std::vector<std::pair<std::string, std::string>> place_targets(const Plan& plan) {
+  std::vector<std::pair<std::string, std::string>> found;
   for (const auto& [path, request] : listed_faults(plan)) {
-    if (names_place(request.target)) return std::pair(path + ".target", request.target);
+    if (names_place(request.target)) found.emplace_back(path + ".target", request.target);
   }
-  const std::vector<std::string> targets = plan.random_faults.value_or(RandomFaults()).targets;
-  const auto found = std::ranges::find_if(targets, names_place);
-  if (found == targets.end()) return std::nullopt;
-  return std::pair<std::string, std::string>("faults.random.targets", *found);
+  for (const std::string& target : plan.random_faults.value_or(RandomFaults()).targets) {
+    if (names_place(target)) found.emplace_back("faults.random.targets", target);
+  }
+  return found;
 }
 
 bool has_faults(const Plan& plan) {

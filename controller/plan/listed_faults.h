@@ -24,8 +24,8 @@ struct ListedFault {
 
 /// Whether it has one of the platform's own actions, such as a rollout.
 [[nodiscard]] bool has_changes(const Plan& plan);
-/// The first target that is `machine` or `zone`: its path in the plan, and that word.
-[[nodiscard]] std::optional<std::pair<std::string, std::string>> find_place_target(const Plan& plan);
+/// Each target that is a machine or a zone: its path in the plan, and its text.
+[[nodiscard]] std::vector<std::pair<std::string, std::string>> place_targets(const Plan& plan);
 
 /// The Services that faults name in `to`, each with the path of its fault.
 [[nodiscard]] std::vector<std::pair<std::string, Remote>> listed_services(const Plan& plan);

@@ -124,6 +124,10 @@ struct SystemPlan {
   std::vector<std::string> stopping_faults = {};
   /// Those that are meant to last, and so may remove a node from the cluster. By system.yaml.
   std::vector<std::string> permanent_faults = {};
+  /// Those whose commands run beside Ordeal, and not at a node. By system.yaml.
+  std::vector<std::string> controller_faults = {};
+  /// The hosts outside a private copy that it may reach. By system.yaml.
+  std::vector<std::string> allowed_hosts = {};
   /// It generates the plan's workload itself, although a built-in one has that name. By system.yaml.
   bool replaces_workload = false;
   /// The symptoms that do not set the exit code. By system.yaml.

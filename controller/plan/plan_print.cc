@@ -48,6 +48,7 @@ std::string fault_and_target(const FaultRequest& request) {
   if (!request.shape.empty()) text += ", shape: " + request.shape;
   text += text_key("target", request.target) + text_key("to", request.to);
   if (request.reject) text += ", reject: true";
+  if (request.hosts) text += request.hosts->empty() ? ", hosts: []" : texts_key("hosts", *request.hosts);
   text += text_key("role", request.role) + texts_key("files", request.files);
   if (request.lasting) text += ", lasting: true";
   const MessageKeys& keys = request.messages;

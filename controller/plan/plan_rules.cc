@@ -94,7 +94,7 @@ Status check_request(const FaultRequest& written, const Plan& plan) {
   const bool may_be_own = is_own_fault(plan, request.fault) ||
                           (system_kind(plan).has_folder && fault_traits(request.fault).shares_its_name());
   const bool own = may_be_own && request.shape.empty() && request.figures.empty() && request.to.empty() &&
-                   !request.reject && request.files.empty() && !request.lasting &&
+                   !request.reject && !request.hosts && request.files.empty() && !request.lasting &&
                    request.messages == MessageKeys() && request.next == NextRelease();
   return own ? check_command_fault(request, plan.nodes) : check_fault(request, plan.nodes);
 }

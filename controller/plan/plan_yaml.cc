@@ -202,6 +202,7 @@ std::vector<Field> request_fields(FaultRequest& request) {
       text_field("role", request.role),
       value_field("to", request.to, read_remote),
       boolean_field("reject", request.reject),
+      value_field("hosts", request.hosts, read_texts),
       value_field("files", request.files, read_some_names, "files, as in wal/*.log"),
       boolean_field("lasting", request.lasting),
       text_field("method", request.messages.method),

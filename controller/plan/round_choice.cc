@@ -101,18 +101,25 @@ std::vector<FaultRequest> whole_deck(const Plan& plan, const Roles& roles, const
   return deck;
 }
 
-std::set<std::string> all_outages(const RandomFaults& random, const Roles& roles,
-                                  const Dependencies& dependencies) {
-  std::set<std::string> components;
-  for (const auto& [from, to] : dependencies) {
-    const bool is_wanted = random.outage > Duration() && (random.role.empty() || random.role == to);
-    if (from != to && is_wanted && roles.contains(to)) components.insert(to);
+/// Each hits one replica, because a cluster need not survive the loss of all.
+std::vector<FaultRequest> all_outages(const Plan& plan, const Roles& roles,
+                                      const Dependencies& dependencies) {
+  const RandomFaults& random = plan.random_faults.value();
+  std::vector<FaultRequest> outages;
+  for (const auto& [role, nodes] : roles) {
+    if (random.outage == Duration() || (!random.role.empty() && random.role != role)) continue;
+    const auto is_from_other = [&](const auto& each) { return each.second == role && each.first != role; };
+    if (std::ranges::any_of(dependencies, is_from_other))
+      outages.push_back({.fault = "kill", .shape = "", .target = "one", .role = role});
+    // Replicas fail over only when the leader has lost its peers and its lock for longer than a lease.
+    if (nodes.size() > 1 && dependencies.contains({role, role}) && random.has(FaultKind::kPartition))
+      outages.push_back({.fault = "partition",
+                         .shape = "",
+                         .target = "one",
+                         .role = role,
+                         .hosts = plan.system.allowed_hosts});
   }
-  return components;
-}
-
-std::string name_of_outage(const std::string& component) {
-  return fmt::format("{}kill {}", kLongRound, component);
+  return outages;
 }
 
 RoundNames names_of_random_faults(const Plan& plan, const Roles& roles, const Dependencies& dependencies) {
@@ -121,8 +128,8 @@ RoundNames names_of_random_faults(const Plan& plan, const Roles& roles, const De
   const NodeNames names = node_names_of(plan);
   for (const FaultRequest& card : whole_deck(plan, roles, dependencies))
     all.insert(name_of_fault(card, "", names));
-  for (const std::string& component : all_outages(*plan.random_faults, roles, dependencies))
-    all.insert(name_of_outage(component));
+  for (const FaultRequest& outage : all_outages(plan, roles, dependencies))
+    all.insert(name_of_outage(outage));
   return all;
 }
 
@@ -193,14 +200,17 @@ std::vector<FaultRequest> chosen_deck(const Plan& plan, const Roles& roles,
   return deck;
 }
 
-std::vector<std::string> chosen_outages(const Plan& plan, const Roles& roles,
-                                        const Dependencies& dependencies) {
-  const RandomFaults& random = plan.random_faults.value();
-  std::vector<std::string> chosen;
-  std::ranges::copy_if(
-      all_outages(random, roles, dependencies), std::back_inserter(chosen),
-      [&](const std::string& component) { return is_chosen(random, name_of_outage(component)); });
-  return chosen;
+std::string name_of_outage(const FaultRequest& outage) {
+  return fmt::format("{}{}", kLongRound, name_of_fault(outage, "", {}));
+}
+
+std::vector<FaultRequest> chosen_outages(const Plan& plan, const Roles& roles,
+                                         const Dependencies& dependencies) {
+  std::vector<FaultRequest> outages = all_outages(plan, roles, dependencies);
+  std::erase_if(outages, [&](const FaultRequest& outage) {
+    return !is_chosen(plan.random_faults.value(), name_of_outage(outage));
+  });
+  return outages;
 }
 
 Status check_round_names(std::string_view flag, const std::vector<std::string>& given,

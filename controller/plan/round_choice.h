@@ -36,9 +36,10 @@ struct NodeNames {
 /// with one: no fault is to be played. Requires: plan.random_faults.
 [[nodiscard]] std::vector<FaultRequest> chosen_deck(const Plan& plan, const Roles& roles,
                                                     const Dependencies& dependencies);
-/// The components that get a long outage.
-[[nodiscard]] std::vector<std::string> chosen_outages(const Plan& plan, const Roles& roles,
-                                                      const Dependencies& dependencies);
+/// The faults that are played as long outages.
+[[nodiscard]] std::vector<FaultRequest> chosen_outages(const Plan& plan, const Roles& roles,
+                                                       const Dependencies& dependencies);
+[[nodiscard]] std::string name_of_outage(const FaultRequest& outage);
 /// The error for the first name of `only` that none of the plan's rounds has, given these connections.
 [[nodiscard]] Status check_only(const Plan& plan, const Roles& roles, const Dependencies& dependencies);
 

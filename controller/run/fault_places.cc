@@ -18,19 +18,41 @@ std::vector<NodeId> nodes_held(const FaultSpec& spec) {
 
 }  // namespace
 
-Result<std::string> FaultRunner::choose_place(const FaultRequest& request, ClusterView& cluster) {
+Result<std::string> FaultRunner::choose_place(const FaultRequest& request, ClusterView& cluster,
+                                              MonotonicTime now) {
+  const PlaceTarget wanted = place_target(request.target).value();
+  const std::string kind(wanted.kind);
   const std::vector<NodeId> others =
       request.role.empty() ? std::vector<NodeId>() : without(cluster.nodes, system_.roles.at(request.role));
-  std::vector<std::pair<std::string, std::vector<NodeId>>> places;
-  for (const auto& [name, nodes] : placement_.places[request.target]) {
+  std::map<std::string, std::vector<NodeId>> places;
+  for (const auto& [name, nodes] : placement_.places[kind]) {
+    if (!wanted.name.empty() && name != wanted.name) continue;
+    if (wanted.is_leaders && std::ranges::count(nodes, cluster.leader) == 0) continue;
     if (std::vector<NodeId> up = without(without(nodes, others), cluster.down); !up.empty())
-      places.emplace_back(name, std::move(up));
+      places.emplace(name, std::move(up));
   }
   if (places.empty())
-    return Error{ErrorCode::kUnavailable, fmt::format("no running node has a known {}", request.target)};
-  const auto& [name, nodes] = rng_.pick(places);
-  cluster.together = nodes;
-  return name;
+    return Error{ErrorCode::kUnavailable, wanted.is_leaders ? "no running leader is known"
+                                          : wanted.name.empty()
+                                              ? fmt::format("no running node has a known {}", kind)
+                                              : fmt::format("no node runs in the {} {}", kind, wanted.name)};
+  // Faults that begin together are the parts of one outage.
+  auto& [last_at, last_name] = last_places_[kind];
+  auto chosen = last_at == now ? places.find(last_name) : places.end();
+  if (chosen == places.end()) chosen = std::next(places.begin(), rng_.between(0, std::ssize(places) - 1));
+  last_at = now;
+  last_name = chosen->first;
+  cluster.together = chosen->second;
+  return chosen->first;
+}
+
+/// The platform gives a change up when it makes no progress, and the commands beside Ordeal have a limit.
+Duration FaultRunner::patience_with(const Active& fault) const {
+  const bool is_slow =
+      (fault.stage == Stage::kRemoving && traits_of(fault.spec).layer == FaultLayer::kPlatform) ||
+      is_member_change(fault.due.request) ||
+      std::ranges::count(system_.controller_faults, fault.due.request.fault) > 0;
+  return is_slow ? kLongerThanAnyLoad : kRequestTimeout;
 }
 
 /// Only an eviction is about single pods.

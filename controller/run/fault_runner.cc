@@ -13,8 +13,6 @@
 namespace ordeal {
 namespace {
 
-/// The environment bounds its own work well below this; an answer later than that does not count.
-constexpr Duration kRequestTimeout = seconds(45);
 constexpr Duration kChooseAgain = milliseconds(100);
 constexpr Duration kRemoveAgain = seconds(1);
 constexpr int kRemovalsMax = 3;
@@ -22,12 +20,12 @@ constexpr Duration kHealAgain = seconds(1);
 constexpr int kHealsMax = 4;
 /// Go prints the stack of every goroutine first, and the JVM a long report.
 constexpr Duration kTimeToDie = seconds(5);
-constexpr Duration kLongerThanAnyLoad = seconds(30 * 24 * 3600);
 
 EnvironmentResult no_answer(EnvironmentRequestId request) {
   EnvironmentResult result;
   result.id = request;
-  result.reason = fmt::format("the environment did not answer within {}", to_text(kRequestTimeout));
+  result.reason =
+      fmt::format("the environment did not answer within {}", to_text(FaultRunner::kRequestTimeout));
   return result;
 }
 
@@ -198,7 +196,7 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
     const bool is_change = is_member_change(waiting.due.request);
     if (is_change && members_.is_busy()) waiting.give_up = now + kChooseGiveUp;
     Result<FaultSpec> spec =
-        is_change ? choose_member_change(waiting.due, cluster) : choose(waiting.due, cluster, marks);
+        is_change ? choose_member_change(waiting.due, cluster) : choose(waiting.due, cluster, now, marks);
     if (spec.ok()) {
       apply(waiting.due, std::move(spec).value(), now, output, std::move(marks));
     } else if (now >= waiting.give_up || spec.error().code != ErrorCode::kUnavailable) {
@@ -215,7 +213,8 @@ void FaultRunner::try_waiting(MonotonicTime now, const ClusterView& cluster, Run
   waiting_ = std::move(still);
 }
 
-Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster, Value::Map& marks) {
+Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster, MonotonicTime now,
+                                      Value::Map& marks) {
   // A node that has started is up, though the removal of its kill is not over yet.
   cluster.down =
       down(due.trigger == NodeEventKind::kNodeStarted || due.hold != 0, !damages_files(due.request));
@@ -223,14 +222,14 @@ Result<FaultSpec> FaultRunner::choose(const DueFault& due, ClusterView cluster, 
   show_members(cluster);
   const bool has_place = names_place(due.request.target);
   if (has_place) {
-    const Result<std::string> place = choose_place(due.request, cluster);
+    const Result<std::string> place = choose_place(due.request, cluster, now);
     if (!place.ok()) return place.error();
     marks.emplace("place", *place);
   }
   Result<FaultRequest> request =
       due.request.role.empty() || has_place
           ? due.request
-          : aim_at_role(due.request, system_.roles.at(due.request.role), cluster, rng_);
+          : aim_at_role(due.request, system_.roles.at(due.request.role), cluster, rng_, due.prefers_leader);
   if (request.ok() && due.event != 0) request = with_named_node(*std::move(request), cluster);
   if (!request.ok()) return request.error();
   const bool is_own = request->shape.empty() && std::ranges::count(system_.own_faults, request->fault) > 0;
@@ -303,7 +302,7 @@ void FaultRunner::await(Active fault, MonotonicTime now, RunOutput& output) {
   if (!schedule_) fault.value.emplace("standing", true);
   fault.value.emplace("fault", static_cast<std::int64_t>(last_fault_.value()));
   record(verb("start", fault.due), OpType::kInvoke, fault.value, "", now, output);
-  fault.deadline = now + (is_member_change(fault.due.request) ? kLongerThanAnyLoad : kRequestTimeout);
+  fault.deadline = now + patience_with(fault);
   ++counts_.asked;
   active_.emplace(last_fault_, std::move(fault));
 }
@@ -329,9 +328,7 @@ void FaultRunner::remove(FaultId id, Active& fault, MonotonicTime now, RunOutput
   } else {
     fault.request = ask(RemoveFault{id}, output);
   }
-  // The environment gives a change up when it makes no progress.
-  const bool is_change = traits_of(fault.spec).layer == FaultLayer::kPlatform;
-  fault.deadline = now + (is_change ? kLongerThanAnyLoad : kRequestTimeout);
+  fault.deadline = now + patience_with(fault);
 }
 
 void FaultRunner::applied(FaultId id, Active& fault, const EnvironmentResult& result, MonotonicTime now,

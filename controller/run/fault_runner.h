@@ -25,6 +25,9 @@ namespace ordeal {
 
 class FaultRunner {
  public:
+  /// The environment bounds its own work well below this; an answer later than that does not count.
+  static constexpr Duration kRequestTimeout = seconds(45);
+
   struct Counts {
     std::uint64_t asked = 0;
     std::uint64_t verified = 0;  ///< seen in force
@@ -162,6 +165,7 @@ class FaultRunner {
 
  private:
   static constexpr Duration kChooseGiveUp = seconds(5);
+  static constexpr Duration kLongerThanAnyLoad = seconds(30 * 24 * 3600);
 
   enum class Stage { kApplying, kInForce, kRemoving, kRemoveAgain };
   struct Active {
@@ -202,10 +206,14 @@ class FaultRunner {
   void follow_change(MonotonicTime now, RunOutput& output);
 
   void try_waiting(MonotonicTime now, const ClusterView& cluster, RunOutput& output);
-  [[nodiscard]] Result<FaultSpec> choose(const DueFault& due, ClusterView cluster, Value::Map& marks);
+  [[nodiscard]] Result<FaultSpec> choose(const DueFault& due, ClusterView cluster, MonotonicTime now,
+                                         Value::Map& marks);
   // The platform: fault_places.cc.
   /// Picks the machine or the zone, and gives its name.
-  [[nodiscard]] Result<std::string> choose_place(const FaultRequest& request, ClusterView& cluster);
+  [[nodiscard]] Result<std::string> choose_place(const FaultRequest& request, ClusterView& cluster,
+                                                 MonotonicTime now);
+  /// For the answer to the request that injects or heals it.
+  [[nodiscard]] Duration patience_with(const Active& fault) const;
   void widen_to_components(ChangeFault& change) const;
   void release(const FaultSpec& spec, MonotonicTime now);
   [[nodiscard]] bool awaits_reads(const Active& fault) const;
@@ -248,7 +256,9 @@ class FaultRunner {
   ClientFaults& clients_;
   MemberChanges members_;
   std::map<std::string, std::vector<FaultRequest>> companions_;  ///< the random changes of members, by shape
-  NodeId leader_;                                                ///< as of the latest `run_due`
+  std::optional<FaultRequest>
+      leader_cut_;  ///< the random partition that isolates the leader, if there is one
+  NodeId leader_;   ///< as of the latest `run_due`
   std::optional<FaultSchedule> schedule_;
   MonotonicTime schedule_start_;
   std::vector<ArmedCall> armed_;  ///< as the environment was last told
@@ -283,6 +293,8 @@ class FaultRunner {
   /// Of the processes that have met a memory fault. None: it is still active.
   std::map<NodeId, std::optional<MonotonicTime>> dying_until_;
   Placement placement_;
+  /// The latest machine and the latest zone that a fault has picked, and when.
+  std::map<std::string, std::pair<MonotonicTime, std::string>> last_places_;
   std::map<NodeId, MonotonicTime> released_;  ///< from the latest fault that killed, paused or throttled it
   std::set<NodeId> untold_ends_;              ///< a fault has stopped them, and no NodeDeath has said so yet
   std::vector<std::string> missed_;

@@ -55,20 +55,21 @@ std::vector<FaultRequest> RandomRounds::untried() const {
   return deck;
 }
 
-std::vector<std::string> RandomRounds::untried_outages() const {
+std::vector<FaultRequest> RandomRounds::untried_outages() const {
   const Checkup& seen = examiner_.health().learned();
-  std::vector<std::string> roles = chosen_outages(plan_, seen.running, seen.connections);
-  std::erase_if(roles, [&](const std::string& role) { return tried_outages_.contains(role); });
-  return roles;
+  std::vector<FaultRequest> outages = chosen_outages(plan_, seen.running, seen.connections);
+  std::erase_if(outages,
+                [&](const FaultRequest& outage) { return tried_outages_.contains(name_of_outage(outage)); });
+  return outages;
 }
 
 bool RandomRounds::begin_outage(MonotonicTime now) {
-  const std::vector<std::string> roles = untried_outages();
-  if (roles.empty() || (!random_.overtime && now + kRestBeforeOutage + random_.outage > load_limit_))
+  const std::vector<FaultRequest> outages = untried_outages();
+  if (outages.empty() || (!random_.overtime && now + kRestBeforeOutage + random_.outage > load_limit_))
     return false;
-  // One replica, because a cluster need not survive the loss of all.
-  due_ = {{"kill", "", "one"}, random_.outage, /*random=*/true};
-  due_.request.role = *tried_outages_.insert(roles.front()).first;
+  due_ = {outages.front(), random_.outage, /*random=*/true};
+  due_.prefers_leader = true;
+  tried_outages_.insert(name_of_outage(due_.request));
   is_long_ = true;
   begin_round(now);
   return true;
@@ -125,7 +126,9 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
     case Stage::kRest:
       if (now.monotonic < began_ + kRestBeforeOutage) return true;
       output.steps.push_back(
-          fmt::format("a long outage: {} stays down for {}", due_.request.role, print_duration(due_.length)));
+          fmt::format("a long outage: {} {} for {}", due_.request.role,
+                      due_.request.is(FaultKind::kKill) ? "stays down" : "has a replica cut off",
+                      print_duration(due_.length)));
       faults_.enqueue(due_, now.monotonic);
       stage_ = Stage::kFault;
       return true;
@@ -266,8 +269,7 @@ void RandomRounds::load_ended() {
   std::vector<std::string> names;
   for (const FaultRequest& card : random_.follows_dependencies ? untried() : std::vector<FaultRequest>())
     names.push_back(name_of_fault(card, "", node_names_of(plan_)));
-  for (const std::string& role : untried_outages())
-    names.push_back(fmt::format("{}kill {}", kLongRound, role));
+  for (const FaultRequest& outage : untried_outages()) names.push_back(name_of_outage(outage));
   // With --inspect, the failed round has said why no more were played.
   if (!names.empty() && !plan_.is_inspected)
     tally_.leave_unchecked("rounds-unplayed",

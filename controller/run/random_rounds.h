@@ -43,7 +43,7 @@ class RandomRounds {
   [[nodiscard]] bool run_recovery(Now now, RunOutput& output);
   [[nodiscard]] bool begin_next(MonotonicTime now);
   [[nodiscard]] std::vector<FaultRequest> untried() const;
-  [[nodiscard]] std::vector<std::string> untried_outages() const;
+  [[nodiscard]] std::vector<FaultRequest> untried_outages() const;
   [[nodiscard]] bool begin_outage(MonotonicTime now);
   /// Plays `due_`.
   void begin_round(MonotonicTime now);
@@ -70,7 +70,7 @@ class RandomRounds {
   std::size_t round_ = 0;
   std::vector<Duration> lengths_;  ///< of the short rounds that are over
   std::vector<FaultRequest> tried_;
-  std::set<std::string> tried_outages_;
+  std::set<std::string> tried_outages_;  ///< by name
   StallTimes stalls_;
   std::optional<Value::Map> late_round_;  ///< its span, while it is played once more
 

@@ -75,11 +75,12 @@ Status check_simulated(const Plan& plan) {
     const FaultRequest& request = listed.request;
     if (!request.to.empty() || request.reject)
       return refuse(listed.path + ".fault", kind_and_remote(request), "");
+    if (request.hosts) return refuse(listed.path + ".fault", request.fault, "with `hosts`");
     if (!is_simulated(request)) return refuse(listed.path + ".fault", request.fault, request.shape);
   }
-  if (const auto place = find_place_target(plan))
-    return invalid_argument(
-        fmt::format("{} is {}, which only pods have. Name the nodes instead", place->first, place->second));
+  if (const auto places = place_targets(plan); !places.empty())
+    return invalid_argument(fmt::format("{} is {}, which only pods have. Name the nodes instead",
+                                        places.front().first, places.front().second));
   if (const auto fault = find_file_call_fault(plan))
     return refuse(fault->path + ".fault", fault->request.fault, "with `files`, `share` or `calls`");
   if (!plan.random_faults) return {};

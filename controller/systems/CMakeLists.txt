@@ -19,7 +19,7 @@ ordeal_library(systems
           builtin/builtin_system.h builtin/ordeal_system.h
           external/client_programs.h external/description.h external/external_system.h external/foreign.h external/guest_keys.h external/included_clients.h external/prepare.h
           external/commands.h external/known_answers.h external/program_contact.h external/shell_variables.h external/system_folder.h external/system_plan.h external/system_secrets.h
-          external/batch_program.h external/command_faults.h external/own_parts.h external/program_checker.h external/program_workload.h
+          external/batch_program.h external/command_faults.h external/fault_sites.h external/heal_guard.h external/own_parts.h external/program_checker.h external/program_workload.h
           external/interactive_workload.h external/line_program.h external/log_checker.h external/program_model.h external/member_commands.h external/node_stops.h external/node_task.h external/system_programs.h
           commands/command_setup.h commands/command_settings.h commands/component_command.h commands/preparation.h application/system_components.h maelstrom/maelstrom_system.h
   SOURCES catalog.cc holder_process.cc holders.cc secrets.cc
@@ -28,7 +28,7 @@ ordeal_library(systems
           external/workload_keys.cc external/words.cc
           external/client_programs.cc external/external_system.cc external/foreign.cc external/prepare.cc
           external/commands.cc external/known_answers.cc external/program_contact.cc external/shell_variables.cc external/system_folder.cc external/system_plan.cc external/system_secrets.cc
-          external/batch_program.cc external/command_faults.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
+          external/batch_program.cc external/command_faults.cc external/fault_sites.cc external/heal_guard.cc external/own_parts.cc external/program_checker.cc external/program_workload.cc
           external/interactive_workload.cc external/line_program.cc external/log_checker.cc external/program_model.cc external/node_task.cc external/role_keys.cc external/system_programs.cc
           commands/component_command.cc commands/preparation.cc
           commands/command_keys.cc commands/command_setup.cc application/application_keys.cc application/system_components.cc maelstrom/maelstrom_system.cc

@@ -71,7 +71,8 @@ struct SearchScope {
   std::map<std::string, std::string> own_faults;  ///< each with its target, which may be empty
   std::map<std::string, std::vector<std::string>> options;
   std::vector<std::string> known;
-  /// Its own faults that stop a node. Their steps expect a healthy cluster, which a search does not leave it.
+  /// Its own faults that stop a node or run beside Ordeal. They expect a healthy cluster, which a search does
+  /// not leave them.
   std::vector<std::string> stopping_faults = {};
   bool has_members = true;  ///< false: an external system lacks the commands that change them
 };

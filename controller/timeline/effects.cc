@@ -73,6 +73,16 @@ bool is_named_by(const ComponentInfo& component, const std::string& remote) {
 
 bool has_met(const RunInfo& info, const ApplicationPart& part, const FaultRecord& fault) {
   if (!fault.began || is_idle_on_links(fault) || !has_any_of(*part.component, fault.nodes)) return false;
+  const auto called = std::ranges::find(info.components, part.to, &ComponentInfo::name);
+  const auto is_of_connection = [&](const Cut& link) {
+    const auto leads = [&](NodeId from, NodeId to) {
+      return has_any_of(*part.component, {from}) && has_any_of(*called, {to});
+    };
+    return leads(link.from, link.to) || leads(link.to, link.from);
+  };
+  if (called != info.components.end() &&
+      std::ranges::any_of(fault.cuts.empty() ? fault.links : fault.cuts, is_of_connection))
+    return true;
   const auto far_end = std::ranges::find_if(
       info.components, [&](const ComponentInfo& other) { return is_named_by(other, fault.remote); });
   // A stand-in is not among the components.

@@ -57,6 +57,10 @@ void read_targets(const Value& value, FaultRecord& fault) {
     fault.added = nodes_in(value, "added");
     fault.members = nodes_in(value, "voters");
   }
+  if (value.find("hosts") != nullptr) {
+    fault.isolated = nodes_in(value, "isolated");
+    fault.hosts = detail_texts(value, "hosts");
+  }
   if (const std::string* shape = value.member("shape").as_string()) fault.shape = *shape;
   if (const std::string* to = value.member("to").as_string()) fault.remote = printable(*to);
   if (const Value* reject = value.find("reject")) fault.reject = *reject == Value(true);
@@ -298,7 +302,9 @@ std::string describe_targets(const FaultRecord& fault, std::uint32_t nodes) {
     if (!fault.place.empty()) text += " in " + fault.place;
     return text;
   }
-  return list_cuts(fault, nodes) + manner;
+  if (fault.hosts.empty()) return list_cuts(fault, nodes) + manner;
+  return fmt::format("{}, and {} | {}{}", list_cuts(fault, nodes), node_list_words(fault.isolated),
+                     printable(fmt::format("{}", fmt::join(fault.hosts, ", "))), manner);
 }
 
 std::optional<MeasuredCuts> measured_cuts(const Value& measured) {

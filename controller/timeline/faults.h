@@ -58,6 +58,9 @@ struct FaultRecord {
   /// Of a lasting change of members: all members after it, and the new ones. The rest of `nodes` leaves.
   std::vector<NodeId> members = {};
   std::vector<NodeId> added = {};
+  /// Of a partition: the nodes that also lose some hosts outside the cluster, and those hosts.
+  std::vector<NodeId> isolated = {};
+  std::vector<std::string> hosts = {};
   bool has_upgraded = false;  ///< a system's own fault has started its nodes anew for good, verified or not
   bool is_possible = false;   ///< no probe saw it, but it may have been injected, as all of Jepsen's faults
   std::optional<Duration> stop_answered =

@@ -72,7 +72,10 @@ std::string impairments(const PacketFault& fault) {
 
 struct Describe {
   std::string operator()(const PartitionFault& fault) const {
-    return "partition " + cuts_text(fault.cuts) + (fault.reject ? " with reject" : "");
+    const std::string hosts = fault.hosts.empty() ? ""
+                                                  : fmt::format(", and {} | {}", names(fault.isolated),
+                                                                fmt::join(fault.hosts, ", "));
+    return "partition " + cuts_text(fault.cuts) + hosts + (fault.reject ? " with reject" : "");
   }
   std::string operator()(const KillFault& fault) const {
     if (fault.deletes_pod) return "delete-pod " + names(fault.nodes);

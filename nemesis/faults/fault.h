@@ -10,6 +10,7 @@
 #include "nemesis/faults/traits.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,9 @@ struct FaultRequest {
   std::string role = {};                ///< the target is chosen among the nodes of this role (targets.h)
   MessageKeys messages = {};
   NextRelease next = {};  ///< of an upgrade
+  /// What the target of a partition loses besides the other nodes. None: a machine or a zone loses the API
+  /// server, and any other target nothing.
+  std::optional<std::vector<std::string>> hosts = {};
 
   [[nodiscard]] bool is(FaultKind kind) const { return fault_traits(kind).name == fault; }
   [[nodiscard]] bool is(FaultShape id) const { return shape_named(fault, shape) == id; }

@@ -1,5 +1,6 @@
 #include "nemesis/faults/partition.h"
 
+#include "common/remote.h"
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/targets.h"
 
@@ -131,6 +132,24 @@ std::string_view target_of(const FaultRequest& request) {
   return request.target.empty() ? "one" : std::string_view(request.target);
 }
 
+/// Whether the shape cuts its target off in both directions.
+bool isolates_target(const FaultRequest& request) {
+  return request.to.empty() && (shape_of(request) == "isolate-one" || shape_of(request) == "halves");
+}
+
+Status check_hosts(const FaultRequest& request) {
+  if (!request.hosts) return {};
+  if (!isolates_target(request))
+    return invalid_argument("only the shapes isolate-one and halves take `hosts`, and not beside `to`");
+  for (const std::string& host : *request.hosts) {
+    const Result<Remote> remote = parse_remote(host);
+    if (!remote.ok()) return invalid_argument("hosts " + remote.error().message);
+    if (remote->kind == Remote::Kind::kClients || parse_node_name(remote->name) != kNoNode)
+      return invalid_argument(fmt::format("hosts has {}. List only hosts outside the cluster", host));
+  }
+  return {};
+}
+
 Status check_target(const Shape& shape, std::string_view target, std::uint32_t nodes) {
   const auto size = target_size(target, nodes);
   if (!size.ok()) return size.error();
@@ -152,6 +171,7 @@ Status check_target(const Shape& shape, std::string_view target, std::uint32_t n
 }  // namespace
 
 Status Partition::check(const FaultRequest& request, std::uint32_t nodes) const {
+  if (Status hosts = check_hosts(request); !hosts.ok()) return hosts;
   if (!request.to.empty()) return check_node_fault(request, nodes, {});
   const Shape* shape = find_shape(shape_of(request));
   if (shape == nullptr) {
@@ -186,6 +206,10 @@ Result<FaultSpec> Partition::choose(const FaultRequest& request, const ClusterVi
   }
   PartitionFault fault{shape.cuts(target, cluster, rng), request.reject};
   std::sort(fault.cuts.begin(), fault.cuts.end());
+  // A system that keeps its leader's lock in the API server would otherwise never fail over.
+  if (names_place(request.target) && isolates_target(request)) fault.hosts = {std::string(kApiServer)};
+  fault.hosts = request.hosts.value_or(fault.hosts);
+  if (!fault.hosts.empty()) fault.isolated = target;
   return FaultSpec(std::move(fault));
 }
 

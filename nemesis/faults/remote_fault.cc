@@ -18,8 +18,10 @@ NodeId node_at(std::string_view to) {
 }  // namespace
 
 Status check_to_and_reject(const FaultRequest& request, std::uint32_t nodes) {
-  if (request.to.empty() && !request.reject) return {};
   const FaultKind kind = fault_traits(request.fault).kind;
+  if (request.hosts && (kind != FaultKind::kPartition || targets_clients(request.target)))
+    return invalid_argument("only a partition of nodes takes `hosts`");
+  if (request.to.empty() && !request.reject) return {};
   if (request.reject && kind != FaultKind::kPartition)
     return invalid_argument("only a partition takes `reject`");
   if (kind != FaultKind::kPartition && kind != FaultKind::kPackets && kind != FaultKind::kRequest)

@@ -6,6 +6,9 @@
 
 namespace ordeal {
 
+/// As a host, this is the API server of Kubernetes.
+inline constexpr std::string_view kApiServer = "api-server";
+
 /// Whether the request's kind, target and shape take its `to` and `reject`. One with neither passes.
 [[nodiscard]] Status check_to_and_reject(const FaultRequest& request, std::uint32_t nodes);
 

@@ -97,7 +97,8 @@ struct DueFault {
   std::string when = {};  ///< the name of `trigger`
   /// A random change of members follows this long after the fault has taken effect.
   std::optional<Duration> change_after = {};
-  bool is_companion = false;  ///< it is such a change, and the schedule knows nothing of it
+  bool prefers_leader = false;  ///< among the nodes of its role
+  bool is_companion = false;    ///< it is such a change, and the schedule knows nothing of it
 
   friend bool operator==(const DueFault&, const DueFault&) = default;
 };

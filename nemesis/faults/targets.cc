@@ -82,6 +82,19 @@ const std::vector<std::string_view>& target_names() {
   return names;
 }
 
+std::optional<PlaceTarget> place_target(std::string_view target) {
+  constexpr std::string_view kOfLeader = "leader-";
+  for (const std::string_view kind : {"machine", "zone"}) {
+    if (target == kind) return PlaceTarget{kind};
+    if (target.starts_with(kOfLeader) && target.substr(kOfLeader.size()) == kind)
+      return PlaceTarget{kind, {}, /*is_leaders=*/true};
+    if (target.starts_with(kind) && target.size() > kind.size() + 1 && target[kind.size()] == '/' &&
+        !target.contains(','))
+      return PlaceTarget{kind, target.substr(kind.size() + 1)};
+  }
+  return std::nullopt;
+}
+
 bool names_nodes(std::string_view target) {
   const auto& names = target_names();
   return std::find(names.begin(), names.end(), target) == names.end() && !names_place(target);
@@ -128,7 +141,7 @@ Result<std::vector<NodeId>> choose_targets(std::string_view target, const Cluste
 }
 
 Result<FaultRequest> aim_at_role(FaultRequest request, const std::vector<NodeId>& members,
-                                 const ClusterView& cluster, Rng& rng) {
+                                 const ClusterView& cluster, Rng& rng, bool prefers_leader) {
   const std::string target = request.target.empty() ? "one" : request.target;
   const auto from = candidates(target, cluster);
   if (!from.ok()) return from.error();
@@ -139,6 +152,8 @@ Result<FaultRequest> aim_at_role(FaultRequest request, const std::vector<NodeId>
   const auto size = target_size(
       target, static_cast<std::uint32_t>(without(cluster.nodes, without(cluster.nodes, members)).size()));
   rng.shuffle(chosen);
+  if (prefers_leader)
+    std::ranges::stable_partition(chosen, [&](NodeId node) { return node == cluster.leader; });
   chosen.resize(std::min<std::size_t>(chosen.size(), size.ok() ? *size : 1));
   std::sort(chosen.begin(), chosen.end());
   request.target.clear();

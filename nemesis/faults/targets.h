@@ -7,6 +7,7 @@
 #include "nemesis/faults/fault.h"
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -14,9 +15,16 @@ namespace ordeal {
 
 /// leader, follower, minority, majority, one, all.
 [[nodiscard]] const std::vector<std::string_view>& target_names();
-/// `machine` and `zone`, which mean ClusterView::together.
+/// A target that means ClusterView::together: `zone` for any, `zone/a`, or `leader-zone`. Likewise for a
+/// machine. It refers to the target's text.
+struct PlaceTarget {
+  std::string_view kind;  ///< "machine" or "zone"
+  std::string_view name = {};
+  bool is_leaders = false;
+};
+[[nodiscard]] std::optional<PlaceTarget> place_target(std::string_view target);
 [[nodiscard]] inline bool names_place(std::string_view target) {
-  return target == "machine" || target == "zone";
+  return place_target(target).has_value();
 }
 /// True when `target` is none of those: then it must be a list of nodes, "n1,n3".
 [[nodiscard]] bool names_nodes(std::string_view target);
@@ -40,7 +48,8 @@ namespace ordeal {
 /// Turns the request's role and target into named nodes. `members` have that role, and `minority`, `majority`
 /// and `all` count them alone. kUnavailable: none of them fits now. Requires: the target names no nodes.
 [[nodiscard]] Result<FaultRequest> aim_at_role(FaultRequest request, const std::vector<NodeId>& members,
-                                               const ClusterView& cluster, Rng& rng);
+                                               const ClusterView& cluster, Rng& rng,
+                                               bool prefers_leader = false);
 
 /// `nodes` less those in `taken`, in the same order.
 [[nodiscard]] std::vector<NodeId> without(const std::vector<NodeId>& nodes, const std::vector<NodeId>& taken);

@@ -137,6 +137,7 @@ Status check_place(const campaign::MadePlan& made, const RunCommandOptions& run,
   const Result<env::FaultSupport> support = campaign::ask_faults(loaded);
   if (!support.ok()) return support.error();
   print_location(where);
+  for (const std::string& note : made.notes) print_line("note: " + note);
   const env::Application* application = loaded.system->application();
   if (application != nullptr && run.dry_run) print_application(*application, made.plan, *support);
   if (run.dry_run || !nodes.empty()) print_place(*support, nodes);

@@ -71,6 +71,7 @@ class FaultWriter {
     } else if (!fault_.cuts.empty()) {
       if (fault_.reject) filter("-p tcp -j REJECT --reject-with tcp-reset");
       filter(fault_.reject ? "-j REJECT" : "-j DROP");
+      if (!fault_.hosts.empty()) out_.limit = "Its partition spares the hosts outside the cluster.";
     } else if (!fault_.links.empty()) {
       write_packets();
     } else if (fills) {
@@ -217,7 +218,8 @@ class FaultWriter {
   }
 
   void write_own(const SystemFault& own) {
-    if (!write_steps(own.inject, out_.inject) || !write_steps(own.heal, out_.heal)) out_ = {};
+    if (own.is_at_controller || !write_steps(own.inject, out_.inject) || !write_steps(own.heal, out_.heal))
+      out_ = {};
   }
 
   const FaultRecord& fault_;

@@ -139,6 +139,7 @@ class Replayer {
                        .role = detail_text(asked, "role")}};
     if (fault.traits().kind == FaultKind::kRequest && detail_number(asked, "share-percent") > 0)
       random.request.figures[std::string(kShareKey)] = 10 * detail_number(asked, "share-percent");
+    if (!fault.hosts.empty()) random.request.hosts = fault.hosts;
     FaultEvent event = planned(fault, asked).value_or(random);
     event.round = 1;
     event.every = event.rolling = std::nullopt;
@@ -154,6 +155,8 @@ class Replayer {
     const bool was_left_open = target == "one" || target == "follower" || target == "minority" ||
                                target == "majority" || asked.find("when") != nullptr;
     if (was_left_open && event.request.role.empty()) choose_as_before(fault, previous, event.request);
+    if (target == "one" && fault.isolated == std::vector{run_.leader_at(fault.asked)})
+      event.request.target = "leader";
     return event;
   }
 

@@ -154,8 +154,8 @@ void find_repertoire(const env::SearchScope& declared, Setting& setting) {
     setting.heading.notes.push_back(
         fmt::format("these faults cannot be injected here: {}", fmt::join(impossible, ", ")));
   if (!declared.stopping_faults.empty())
-    setting.heading.notes.push_back(fmt::format("these faults stop a node in steps, and need a plan: {}",
-                                                fmt::join(declared.stopping_faults, ", ")));
+    setting.heading.notes.push_back(
+        fmt::format("these faults need a plan: {}", fmt::join(declared.stopping_faults, ", ")));
 }
 
 /// Version 1 hashed this, so its searches go on in their folders.

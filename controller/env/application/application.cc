@@ -18,8 +18,9 @@ namespace ordeal::env {
 std::vector<Replica> Application::replicas() const {
   std::vector<Replica> all;
   for (const Component& component : components) {
-    for (std::uint32_t number = 1; !component.is_job && number <= component.replicas; ++number)
-      all.push_back({component.name, replica_name(component.name, number), component.grace});
+    for (std::uint32_t i = 0; !component.is_job && i < component.replicas; ++i)
+      all.push_back({component.name, replica_name(component.name, i + component.first_ordinal.value_or(1)),
+                     component.grace, replica_name(component.name, i + 1)});
   }
   return all;
 }
@@ -33,6 +34,7 @@ static void json_fields(JsonFields& json, Component& component) {
   json.field("grace", component.grace);
   json.field("image", component.image);
   json.field("spec", component.spec);
+  json.field_if_set("first_ordinal", component.first_ordinal);
 }
 
 static void json_fields(JsonFields& json, Entry& entry) {
@@ -52,6 +54,7 @@ static void json_fields(JsonFields& json, Application& application) {
   json.field("is_entry_confirmed", application.is_entry_confirmed);
   json.field("notes", application.notes);
   json.field("lent_namespace", application.lent_namespace);
+  json.field("applies_on_server", application.applies_on_server);
   json.field_if_set("upgrades", application.upgrades);
 }
 

@@ -29,7 +29,8 @@ struct Component {
   std::string spec;
   /// Its restart policy shows that it is meant to end, although nothing waits for that.
   bool may_finish = false;
-  std::vector<std::string> stands_in_for = {};  ///< outside hosts, whose names lead to it in the copy
+  std::vector<std::string> stands_in_for = {};      ///< outside hosts, whose names lead to it in the copy
+  std::optional<std::uint32_t> first_ordinal = {};  ///< of a StatefulSet, whose pods are named by these
 };
 
 /// Where a component takes requests.
@@ -82,6 +83,8 @@ struct Application {
   std::function<Status(const TendStart& tend)> prepare = nullptr;
   /// In place of `render`: the release of each upgrade of the plan, in order.
   std::vector<Application> upgrades = {};
+  bool has_role = false;           ///< of Kubernetes, so it calls the API server
+  bool applies_on_server = false;  ///< it is a chart, and the installed Helm uses server-side apply
 
   /// The nodes, n1 first.
   [[nodiscard]] std::vector<Replica> replicas() const;

@@ -3,6 +3,7 @@
 #include "common/remote.h"
 #include "common/user_text.h"
 #include "controller/env/wire/transport.h"
+#include "nemesis/faults/remote_fault.h"
 #include "os/json.h"
 
 #include <fmt/format.h>
@@ -45,9 +46,14 @@ std::set<std::string> unreached_hosts(const boost::json::value& seen, const std:
     hosts.insert(name == names.end() ? address : name->second + address.substr(colon));
   }
   std::erase_if(hosts, [&](const std::string& host) {
-    return std::ranges::count(application.allowed, host) +
-               std::ranges::count(application.allowed, host.substr(0, host.find(':'))) >
-           0;
+    const std::string name = host.substr(0, host.find(':'));
+    const auto answers_to_it = [&](const Component& component) {
+      return component.name == name || std::ranges::contains(component.stands_in_for, name);
+    };
+    // The agents look up the components and the API server, when a fault names them.
+    return std::ranges::contains(application.allowed, host) ||
+           std::ranges::contains(application.allowed, name) || name == "localhost" || name == kApiServer ||
+           std::ranges::any_of(application.components, answers_to_it);
   });
   return hosts;
 }

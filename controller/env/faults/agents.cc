@@ -88,7 +88,7 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
   EnvironmentResult result;
   if (auto* apply_verb = std::get_if<ApplyFault>(&request.verb)) {
     const MonotonicTime asked = os::monotonic_now();
-    result = co_await apply(*apply_verb);
+    result = co_await apply_with_hosts(*apply_verb);
     if (result.outcome == EnvironmentOutcome::kFailed || result.outcome == EnvironmentOutcome::kUnverified) {
       // A container that exits by itself takes its agent along. No fault can be injected there meanwhile.
       const std::set<NodeId> lost = co_await find_lost(nodes_concerned(apply_verb->spec), asked);
@@ -101,7 +101,7 @@ Async<Nothing> Agents::serve(EnvironmentRequest request) {
     Value totals = co_await read_totals(remove_verb->fault);
     const auto known = faults_.find(remove_verb->fault);
     const MonotonicTime since = known == faults_.end() ? os::monotonic_now() : known->second.active_since;
-    result = co_await remove(remove_verb->fault);
+    result = co_await remove_with_hosts(remove_verb->fault);
     add_returns(result.measured);
     // Links may have been idle, or the nodes may talk by other addresses.
     Value connections;

@@ -107,6 +107,9 @@ class Agents final : public FaultInjector {
   Async<EnvironmentResult> apply(ApplyFault verb);
   Async<EnvironmentResult> remove(FaultId fault);
   Async<EnvironmentResult> probe(FaultId fault);
+  /// As `apply` and `remove`, together with the cuts towards the hosts of a partition (agents_remote.cc).
+  Async<EnvironmentResult> apply_with_hosts(ApplyFault verb);
+  Async<EnvironmentResult> remove_with_hosts(FaultId fault);
   Async<EnvironmentResult> heal_all();
   Async<Nothing> keep_lease(Endpoint endpoint);
   /// The faults on this node that an agent's answer should show in force.

@@ -4,6 +4,7 @@
 
 #include "controller/env/faults/agents.h"
 #include "controller/env/wire/own_address.h"
+#include "nemesis/faults/remote_fault.h"
 #include "os/clocks.h"
 #include "os/json.h"
 
@@ -23,7 +24,51 @@ Error without_address(std::string why) {
   return {ErrorCode::kUnsupported, std::move(why)};
 }
 
+/// The agents know the cut towards each host of a partition as a fault of its own. `host` counts from 0.
+FaultId id_of_cut(FaultId partition, std::size_t host) {
+  constexpr std::uint64_t kAboveEveryId = 1'000'000'000;
+  return FaultId(partition.value() + kAboveEveryId * (host + 1));
+}
+
 }  // namespace
+
+Async<EnvironmentResult> Agents::apply_with_hosts(ApplyFault verb) {
+  const auto* partition = std::get_if<PartitionFault>(&verb.spec);
+  if (partition == nullptr || partition->hosts.empty()) co_return co_await apply(std::move(verb));
+  const MonotonicTime earliest = os::monotonic_now();
+  // The hosts come first, because the partition may cut the way to a name server.
+  std::vector<ApplyFault> parts;
+  for (const std::string& host : partition->hosts)
+    parts.push_back(
+        {id_of_cut(verb.fault, parts.size()), RemoteFault{partition->isolated, host, partition->reject}});
+  parts.push_back(verb);
+  EnvironmentResult result;
+  for (const ApplyFault& part : parts) {
+    result = co_await apply(part);
+    if (result.outcome != EnvironmentOutcome::kVerified) break;
+  }
+  // That outcome promises that nothing was done.
+  if (result.outcome == EnvironmentOutcome::kUnsupported) {
+    const EnvironmentResult undone = co_await remove_with_hosts(verb.fault);
+    if (undone.outcome != EnvironmentOutcome::kVerified) result.outcome = EnvironmentOutcome::kFailed;
+  }
+  result.earliest = earliest;
+  co_return result;
+}
+
+Async<EnvironmentResult> Agents::remove_with_hosts(FaultId fault) {
+  const MonotonicTime earliest = os::monotonic_now();
+  std::size_t cuts = 0;
+  while (faults_.contains(id_of_cut(fault, cuts))) ++cuts;
+  // The last goes first, so that a further try finds those that are left.
+  while (cuts > 0) {
+    const EnvironmentResult of_cut = co_await remove(id_of_cut(fault, --cuts));
+    if (of_cut.outcome != EnvironmentOutcome::kVerified) co_return of_cut;
+  }
+  EnvironmentResult result = co_await remove(fault);
+  result.earliest = earliest;
+  co_return result;
+}
 
 Async<Result<std::map<NodeId, std::string>>> Agents::prepare_remote(FaultId id, RemoteFault fault) {
   // Known from now on, so that a heal during the lookup is noticed.
@@ -61,7 +106,7 @@ Async<Result<Agents::Addresses>> Agents::find_remote(Remote remote, std::vector<
   } else if (remote.kind == Remote::Kind::kHost) {
     found = co_await find_host(remote, nodes);
     // A component or a host of this name comes first.
-    if (!found.ok() && remote.name == "api-server" && runtime_ != nullptr) {
+    if (!found.ok() && remote.name == kApiServer && runtime_ != nullptr) {
       remote.name = runtime_->api_server_host();
       if (!remote.name.empty()) found = co_await find_host(remote, nodes);
     }

@@ -21,6 +21,14 @@ namespace ordeal::env {
   return part == nullptr ? nullptr : part->if_object();
 }
 
+/// The object at this path of members. Unlike the others, this makes each part that is not an object one.
+[[nodiscard]] inline boost::json::object& made_object(boost::json::value& root,
+                                                      std::initializer_list<const char*> path) {
+  boost::json::object* object = root.is_object() ? &root.get_object() : &root.emplace_object();
+  for (const char* member : path) object = &made_object((*object)[member], {});
+  return *object;
+}
+
 [[nodiscard]] inline std::span<boost::json::value> items_to_change(boost::json::value& root,
                                                                    std::string_view pointer) {
   boost::json::value* part = part_to_change(root, pointer);

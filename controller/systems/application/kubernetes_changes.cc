@@ -159,6 +159,26 @@ bool mounts_the_machine(const json::value& volume) {
               is_below));
 }
 
+/// In a cloud, a fresh claim is a disk that only one machine can mount. The original may have been shared.
+void keep_users_together(const std::string& claim, Objects& objects) {
+  const std::string label = fmt::format("ordeal.claim-{:x}", std::hash<std::string>()(claim));
+  const auto is_it = [&](const json::value& volume) {
+    return os::text_at(volume, "/persistentVolumeClaim/claimName") == claim;
+  };
+  for (KubernetesObject& object : objects) {
+    if (pod_spec_of(object) == nullptr ||
+        std::ranges::none_of(os::list_at(object.body, "/spec/template/spec/volumes"), is_it))
+      continue;
+    json::value& pod = object.body.at_pointer("/spec/template");
+    json::object term = {{"topologyKey", "kubernetes.io/hostname"}};
+    made_object(term["labelSelector"], {"matchLabels"})[label] = "mounted";
+    made_object(pod, {"metadata", "labels"})[label] = "mounted";
+    json::value& terms = made_object(
+        pod, {"spec", "affinity", "podAffinity"})["requiredDuringSchedulingIgnoredDuringExecution"];
+    (terms.is_array() ? terms.get_array() : terms.emplace_array()).push_back(term);
+  }
+}
+
 /// Claims, because an emptyDir would lose its data in a rollout.
 void replace_storage(Objects& objects, std::vector<std::string>& notes) {
   std::map<std::string, std::string> wanted;  // By the name of the fresh claim: what it replaces.
@@ -195,6 +215,7 @@ void replace_storage(Objects& objects, std::vector<std::string>& notes) {
         "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}})");
     claim.as_object()["metadata"] = json::object{{"name", each.first}};
     objects.push_back({std::move(claim), {}, ""});
+    keep_users_together(each.first, objects);
     notes.push_back("a fresh, empty volume replaces " + terminal_text(each.second));
   }
 }

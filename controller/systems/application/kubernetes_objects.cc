@@ -60,6 +60,17 @@ json::value json_of_yaml(const YamlNode& node) {
   return value;
 }
 
+/// A template prints nothing for an empty value. The API server keeps such a key of a Secret or a ConfigMap.
+json::value with_empty_keys(json::value object, const YamlNode& node) {
+  if (node.at("kind").text != "Secret" && node.at("kind").text != "ConfigMap") return object;
+  for (const char* part : {"data", "stringData", "binaryData"}) {
+    for (const YamlNode& item : node.at(part).items) {
+      if (node.at(part).is_map() && item.is_null()) object.at(part).as_object()[item.key] = "";
+    }
+  }
+  return object;
+}
+
 Status add_document(std::string_view text, std::string origin, int lines_before, Objects& objects) {
   constexpr std::string_view kSource = "# Source: ";  // Helm begins each document with its template.
   if (const std::size_t at = text.find(kSource); at <= 1) {
@@ -72,7 +83,7 @@ Status add_document(std::string_view text, std::string origin, int lines_before,
   if (!root.ok()) return invalid_argument(origin + root.error().message.substr(1));
   const bool is_list = root->at("kind").text.ends_with("List");
   for (const YamlNode& node : is_list ? root->at("items").items : std::vector{*root}) {
-    if (!node.is_null()) objects.push_back({json_of_yaml(node), node, origin});
+    if (!node.is_null()) objects.push_back({with_empty_keys(json_of_yaml(node), node), node, origin});
   }
   return {};
 }
@@ -208,8 +219,16 @@ Result<Application> read_kubernetes_application(const ApplicationSource& source,
     std::ranges::move(*objects, std::back_inserter(all));
   }
   Result<Application> application = application_of_objects(all, source, rendering);
+  if (!application.ok()) return application;
   // Each may hold a Secret's values.
-  if (application.ok()) application->secret_files = is_chart ? source.values : source.paths;
+  application->secret_files = is_chart ? source.values : source.paths;
+  application->has_role = std::ranges::any_of(all, [](const KubernetesObject& object) {
+    return os::text_at(object.body, "/kind").ends_with("Role");
+  });
+  if (!is_chart) return application;
+  const Result<std::string> version = run_tool({{"helm", "version", "--short"}, ""});
+  if (!version.ok()) return version.error();
+  application->applies_on_server = !version->starts_with("v3.");
   return application;
 }
 

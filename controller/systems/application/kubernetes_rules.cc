@@ -238,6 +238,8 @@ class ObjectRules {
     component.grace = seconds(grace.is_number() ? os::number_at(grace, "") : 30);
     component.image = os::text_at(container, "/image");
     component.spec = json::serialize(body);
+    if (kind_of(body) == "StatefulSet")
+      component.first_ordinal = static_cast<std::uint32_t>(os::count_at(body, "/spec/ordinals/start"));
     if (!component.is_job) outlines_.push_back(outline_of_workload(object.body, objects_));
     check_pod(object, os::part_at(pod, "/spec"));
     application_.components.push_back(std::move(component));

@@ -122,6 +122,7 @@ Result<std::vector<Replica>> assign_components(const SystemDescription& system,
   if (attached) spare_real_requests(plan);
   into.roles.clear();
   into.node_names.clear();
+  into.allowed_hosts = system.source && !attached ? system.source->allowed : std::vector<std::string>();
   for (const auto& [name, role] : system.roles) into.roles[name] = role.nodes;
   for (std::uint32_t i = 0; i < replicas->size(); ++i) {
     const Replica& replica = (*replicas)[i];

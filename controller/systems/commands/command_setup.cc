@@ -189,7 +189,9 @@ commands::Settings settings_of(const CommandRun& run, const SystemCommands& give
   for (const char* name : {"port", "https", "path", "status", "hostname"}) {
     if (words.contains(name)) settings.options[name] = words.at(name);
   }
-  const std::vector<std::string>& names = run.plan.system.node_names;
+  std::vector<std::string> names = run.plan.system.node_names;
+  if (run.application != nullptr)
+    std::ranges::transform(run.application->replicas(), names.begin(), &Replica::numbered_name);
   for (std::uint32_t n = 1; n <= run.plan.nodes; ++n) {
     const std::string node = node_name(NodeId(n));
     settings.addressed[address_variable(n <= names.size() ? names[n - 1] : node)] = node;
@@ -211,7 +213,9 @@ Status check_component(const std::string& name, const std::string& component, co
                     "Remove `in`, or "
                     "run without --attach",
                     name));
-  if (std::ranges::count(plan.system.node_names, replica_name(component, 1)) > 0) return {};
+  if (!plan.system.node_names.empty() &&
+      (plan.system.roles.contains(component) || stand_ins_of(plan).contains(component)))
+    return {};
   std::vector<std::string_view> names;
   for (const auto& role : plan.system.roles) names.emplace_back(role.first);
   return invalid_argument(fmt::format("`{}` has `in: {}`, but the components that keep running are {}{}",

@@ -336,6 +336,36 @@ TEST(MachineTarget, IsAllNodesOfOneMachine) {
   EXPECT_EQ(faults.at(0).place, "a");
 }
 
+Script with_three_zones() {
+  Script script;
+  script.at_ms[100] = {Placement{{{"zone", {{"a", {NodeId(1)}}, {"b", {NodeId(2)}}, {"c", {NodeId(3)}}}}}}};
+  return script;
+}
+
+TEST(ZoneTarget, APartitionAlsoCutsTheApiServer) {
+  FaultEvent outage = event(seconds(1), seconds(1), {"partition", "", "zone/b"});
+  const auto played = [&] {
+    return report::faults_of(drive(plan_with(outage), 1, with_three_zones()).history).at(0);
+  };
+  EXPECT_THAT(played().isolated, ElementsAre(NodeId(2)));
+  EXPECT_THAT(played().hosts, ElementsAre("api-server"));
+  outage.request.hosts.emplace();
+  EXPECT_THAT(played().hosts, IsEmpty());
+}
+
+TEST(ZoneTarget, FaultsThatBeginTogetherShareOne) {
+  Plan plan = plan_with(event(seconds(1), seconds(1), {"partition", "", "zone"}));
+  plan.fault_events.push_back(event(seconds(1), seconds(1), {"pause", "", "zone"}));
+  std::set<std::string> picked;
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const std::vector<report::FaultRecord> faults =
+        report::faults_of(drive(plan, seed, with_three_zones()).history);
+    EXPECT_EQ(faults.at(0).place, faults.at(1).place) << "seed " << seed;
+    picked.insert(faults.at(0).place);
+  }
+  EXPECT_GT(picked.size(), 1U);
+}
+
 TEST(PlannedChange, ItsKeysSurviveTheStoredPlan) {
   const Plan plan = parse_plan(R"(version: 1
 faults:

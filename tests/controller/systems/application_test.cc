@@ -1,6 +1,7 @@
 // What a private copy of an application gets and refuses, and the names of its parts. No tool runs here.
 
 #include "controller/plan/components.h"
+#include "controller/plan/round_choice.h"
 #include "controller/systems/application/compose_file.h"
 #include "controller/systems/application/kubernetes_objects.h"
 #include "controller/systems/application/system_components.h"
@@ -283,6 +284,46 @@ TEST(Components, NamesInAPlanBecomeNodes) {
   EXPECT_EQ(resolved("leader"), "leader");
   EXPECT_THAT(resolved("web>db"), HasSubstr("several replicas"));
   EXPECT_THAT(resolved("wbe"), HasSubstr("web-1"));
+}
+
+TEST(Components, APlanCountsThePodsOfAStatefulSetFromOne) {
+  Application application;
+  application.components.emplace_back().name = "db";
+  application.components.front().replicas = 3;
+  application.components.front().first_ordinal = 0;
+  EXPECT_EQ(application.replicas().front().name, "db-0");
+  for (const auto& [target, node, notes] :
+       {std::tuple("db-1", "n1", 1), {"db-3", "n3", 0}, {"db-0", "n1", 0}, {"pod/db-1", "n2", 0}}) {
+    Plan plan;
+    plan.fault_events.emplace_back().request = {"kill", "", target};
+    EXPECT_EQ(std::ssize(notes_on_names(application.replicas(), plan)), notes) << target;
+    ASSERT_FALSE(resolve_names(application.replicas(), plan)) << target;
+    EXPECT_EQ(plan.fault_events.front().request.target, node) << target;
+  }
+}
+
+TEST(Components, RandomFaultsCutTheAllowedHostsAndForceAFailover) {
+  Plan plan;
+  plan.nodes = 3;
+  plan.system.allowed_hosts = {"api-server"};
+  RandomFaults& random = plan.random_faults.emplace();
+  random.kinds = {"partition"};
+  random.follows_dependencies = true;
+  random.outage = seconds(40);
+  const Roles roles = {{"db", {NodeId(1), NodeId(2)}}, {"web", {NodeId(3)}}};
+  EXPECT_THAT(deck_of(plan, roles, {}), ElementsAre(FaultRequest{"partition", "", "all", {}, "api-server"}));
+  const std::vector<FaultRequest> outages = chosen_outages(plan, roles, {{"db", "db"}, {"web", "db"}});
+  ASSERT_EQ(outages.size(), 2U);
+  EXPECT_EQ(name_of_outage(outages[0]), "long kill db");
+  EXPECT_EQ(name_of_outage(outages[1]), "long partition db");
+  EXPECT_EQ(outages[1].hosts, plan.system.allowed_hosts);
+}
+
+TEST(KubernetesObjects, AnEmptyValueOfASecretKeepsItsKey) {
+  const auto objects =
+      parse_kubernetes_objects("kind: Secret\nmetadata:\n  labels:\ndata:\n  password:\n", "");
+  EXPECT_EQ(boost::json::serialize(objects.value().at(0).body),
+            R"({"kind":"Secret","metadata":{},"data":{"password":""}})");
 }
 
 TEST(Components, RandomFaultsFollowTheDependencies) {

@@ -13,7 +13,10 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 
@@ -264,7 +267,7 @@ class AgreeableInjector final : public FaultInjector {
 class ScriptedFault {
  public:
   ScriptedFault(const std::string& inject, const std::string& verify, const std::string& heal,
-                Duration request_limit = seconds(30), bool permanent = false) {
+                Duration request_limit = seconds(30), bool permanent = false, bool is_at_controller = false) {
     const auto shell = [](const std::string& script) {
       return script.empty() ? std::vector<std::string>() : std::vector<std::string>{"sh", "-c", script};
     };
@@ -272,10 +275,11 @@ class ScriptedFault {
       return std::vector<FaultStep>(script.empty() ? 0 : 1, FaultStep{.command = shell(script)});
     };
     CommandFaultOptions options;
-    options.nodes.resize(1);
-    options.nodes[0].process.folder = folder_.path();
-    options.nodes[0].process.log = folder_.path() + "/faults.log";
-    options.nodes[0].faults["drain"] = SystemFault{steps(inject), shell(verify), steps(heal), "", permanent};
+    SiteCommands commands{{steps(inject), shell(verify), steps(heal), "", permanent, is_at_controller}, {}};
+    commands.process.folder = folder_.path();
+    commands.process.log = folder_.path() + "/faults.log";
+    options.commands_of = [commands](const std::string&, NodeId) { return commands; };
+    options.expect_replacements = [this](bool expected) { replacements_expected += expected ? 1 : -1; };
     options.request_limit = request_limit;
     options.verify_limit = options.verify_again_limit = Duration();
     options.watch_limit = request_limit;
@@ -307,6 +311,9 @@ class ScriptedFault {
   [[nodiscard]] bool has_file(const std::string& name) const {
     return std::filesystem::exists(folder_.path() + "/" + name);
   }
+  [[nodiscard]] std::string path(const std::string& name) const { return folder_.path() + "/" + name; }
+
+  int replacements_expected = 0;
 
  private:
   EnvironmentOutcome ask(const EnvironmentRequest& request) {
@@ -335,6 +342,42 @@ TEST(CommandFaults, IsVerifiedWhenVerifyChangesItsAnswer) {
   EXPECT_EQ(fault.remove(), EnvironmentOutcome::kVerified) << fault.last().reason;
   EXPECT_FALSE(fault.has_file("on"));
   EXPECT_EQ(fault.heal_all(), EnvironmentOutcome::kVerified);
+}
+
+TEST(CommandFaults, BesideOrdealExpectsNewNodesUntilItsHeal) {
+  ScriptedFault fault("touch on", "test -e on", "rm on", seconds(30), false, /*is_at_controller=*/true);
+  EXPECT_EQ(fault.apply(), EnvironmentOutcome::kVerified) << fault.last().reason;
+  EXPECT_EQ(fault.replacements_expected, 1);
+  EXPECT_EQ(fault.remove(), EnvironmentOutcome::kVerified) << fault.last().reason;
+  EXPECT_EQ(fault.replacements_expected, 0);
+}
+
+TEST(CommandFaults, BesideOrdealIsHealedIfOrdealIsKilled) {
+  ScriptedFault fault("touch on", "test -e on", "rm on && echo healed > news", seconds(30), false,
+                      /*is_at_controller=*/true);
+  ASSERT_EQ(::mkfifo(fault.path("news").c_str(), 0600), 0);
+  const pid_t ordeal = ::fork();
+  if (ordeal == 0) ::raise(fault.apply() == EnvironmentOutcome::kVerified ? SIGKILL : SIGTERM);
+  ASSERT_EQ(WTERMSIG(os::wait_for_child(ordeal)), SIGKILL);
+  std::string news;
+  std::ifstream(fault.path("news")) >> news;
+  EXPECT_EQ(news, "healed");
+  EXPECT_FALSE(fault.has_file("on"));
+}
+
+TEST(OwnParts, AFaultBesideOrdealNeedsAHealAndAPlan) {
+  const std::string drain =
+      "workloads: [set]\nfaults: {drain: {where: controller, inject: [drain, '{{machine}}']";
+  EXPECT_THAT(declare(drain + "}}").error().message, testing::HasSubstr("needs 'heal'"));
+  const Result<SystemDescription> system = declare(drain + ", heal: [uncordon]}}");
+  ASSERT_TRUE(system.ok()) << system.error().message;
+  Plan plan;
+  plan.system.folder = "toy";
+  plan.random_faults.emplace().kinds = {"drain"};
+  EXPECT_THAT(find_undeclared_fault(*system, plan).value().message,
+              testing::HasSubstr("never picked at random"));
+  EXPECT_THAT(declare("workloads: [set]\nfaults: {drain: {inject: [drain, '{{machine}}']}}").error().message,
+              testing::HasSubstr("unknown placeholder"));
 }
 
 TEST(CommandFaults, IsNotVerifiedWithoutEvidence) {

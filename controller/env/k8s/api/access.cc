@@ -250,6 +250,7 @@ Result<Access> find_access(const Settings& settings) {
         paths.str()));
   auto access = files.empty() ? read_service_account() : read_kubeconfig(files, settings.context);
   if (!access.ok()) return access;
+  for (const std::string& file : files) access->files.push_back(fs::absolute(file));
   if (const auto proxy = choose_proxy(access->server, access->proxy, ProxyVariables::read()); !proxy.ok())
     return proxy.error();
   if (!settings.name_space.empty()) access->name_space = settings.name_space;

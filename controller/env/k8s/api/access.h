@@ -12,6 +12,9 @@
 
 namespace ordeal::env::k8s {
 
+/// How a pod reaches the API server.
+inline constexpr const char* kApiServerHost = "kubernetes.default.svc";
+
 struct Access {
   // Their names in the kubeconfig. Both are empty for a pod's service account.
   std::string context;
@@ -31,6 +34,7 @@ struct Access {
   // Where fresh credentials come from; each may be empty.
   std::string token_file;
   ExecPlugin plugin;
+  std::vector<std::string> files;  ///< of the kubeconfig, as absolute paths
 };
 
 /// From the kubeconfig, else the pod's service account. kInvalidArgument says what to mend.

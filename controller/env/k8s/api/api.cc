@@ -24,6 +24,7 @@ std::size_t receive(char* bytes, std::size_t, std::size_t size, void* text) {
 
 const char* content_type_of(const Question& question) {
   if (question.method != "PATCH") return "Content-Type: application/json";
+  if (question.path.ends_with(kServerSideApply)) return "Content-Type: application/apply-patch+yaml";
   return question.body.starts_with('[') ? "Content-Type: application/json-patch+json"
                                         : "Content-Type: application/strategic-merge-patch+json";
 }
@@ -100,6 +101,8 @@ Error refusal_of(const Question& question, long status, const std::string& body)
   const std::string message =
       fmt::format("Kubernetes refused {} {} ({}): {}", question.method,
                   question.path.substr(0, question.path.find('?')), status, printable(words));
+  // Server-side apply answers with 500 if the object does not fit its schema.
+  if (words.starts_with("failed to create typed patch object")) return {ErrorCode::kInvalidArgument, message};
   switch (status) {
     case 401:
       return {ErrorCode::kPermissionDenied,

@@ -16,6 +16,9 @@
 
 namespace ordeal::env::k8s {
 
+/// After the path of a PATCH, this makes its body the whole object as Ordeal wants it.
+inline constexpr std::string_view kServerSideApply = "?fieldManager=ordeal-release&force=true";
+
 struct Question {
   std::string method;
   std::string path;

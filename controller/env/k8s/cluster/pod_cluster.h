@@ -46,10 +46,14 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
   [[nodiscard]] bool is_replacing(NodeId node) const override {
     return members_.at(node.value() - 1).expected > 0;
   }
-  [[nodiscard]] std::string api_server_host() const override { return "kubernetes.default.svc"; }
+  [[nodiscard]] std::string api_server_host() const override { return kApiServerHost; }
 
   [[nodiscard]] Result<std::string> route(NodeId node) override;
   [[nodiscard]] Placement placement() const override;
+  [[nodiscard]] std::map<std::string, std::string> whereabouts(NodeId node) const override;
+  [[nodiscard]] Result<std::vector<std::string>> tool_environment() const override;
+  void expect_replacements(bool expected) override;
+  [[nodiscard]] bool has_all_nodes() const override;
 
   [[nodiscard]] std::vector<Node> release_nodes() const override;
   [[nodiscard]] const PodWatch& pod_watch() const override { return *watch_; }
@@ -113,7 +117,7 @@ class PodCluster : public Cluster, public NodeRuntime, public Release {
                              const std::vector<std::string>& more = {});
   /// From now on the load follows the Services of the nodes. Planned changes also get a load through them.
   [[nodiscard]] Status follow_services(const Settings& settings);
-  /// kInvalidArgument: the plan targets a zone, but none is known.
+  /// kInvalidArgument: the plan targets a zone or a machine that has no pod.
   [[nodiscard]] Status learn_zones();
   /// Until all agents run, know each other, and have said that they can do what the plan has.
   [[nodiscard]] Status meet_agents(const std::string& image);

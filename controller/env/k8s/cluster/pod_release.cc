@@ -6,10 +6,17 @@
 #include "controller/plan/listed_faults.h"
 #include "os/clocks.h"
 
+#include "common/user_text.h"
+#include "nemesis/faults/targets.h"
+#include "os/files.h"
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
+#include <ranges>
 
 namespace ordeal::env::k8s {
 
@@ -35,19 +42,62 @@ Status PodCluster::follow_services(const Settings& settings) {
 }
 
 Status PodCluster::learn_zones() {
-  const auto place = options_.plan == nullptr ? std::nullopt : find_place_target(*options_.plan);
-  if (!place) return {};
+  const Plan* plan = options_.plan;
+  if (plan == nullptr || (place_targets(*plan).empty() && plan->system.controller_faults.empty())) return {};
   // Ignored if it fails: a Service may tell them too.
   const json::value machines = api_.get_or_null("/api/v1/nodes");
   for (const json::value& machine : list_at(machines, "/items"))
     zones_[text_at(machine, "/metadata/name")] =
         text_at(machine, "/metadata/labels/topology.kubernetes.io~1zone");
-  if (placement().places.contains(place->second)) return {};
-  return invalid_argument(
-      fmt::format("{} is zone, but no pod is known to be in one. Its machine needs the label "
-                  "topology.kubernetes.io/zone. "
-                  "Use the target machine instead",
-                  place->first));
+  Placement known = placement();
+  for (const auto& [path, target] : place_targets(*plan)) {
+    const PlaceTarget wanted = place_target(target).value();
+    const auto& places = known.places[std::string(wanted.kind)];
+    if (places.empty())
+      return invalid_argument(
+          fmt::format("{} is {}, but no pod is known to be in a zone. Its machine needs the label "
+                      "topology.kubernetes.io/zone. Use the target machine instead",
+                      path, terminal_text(target)));
+    if (!wanted.name.empty() && !places.contains(std::string(wanted.name)))
+      return invalid_argument(fmt::format("{} is {}, but the {}s of the pods are {}", path,
+                                          terminal_text(target), wanted.kind,
+                                          fmt::join(std::views::keys(places), ", ")));
+  }
+  return {};
+}
+
+std::map<std::string, std::string> PodCluster::whereabouts(NodeId node) const {
+  const Member& member = members_.at(node.value() - 1);
+  std::map<std::string, std::string> words = {{"namespace", api_.access().name_space}, {"pod", member.pod}};
+  for (const auto& [kind, places] : placement().places) {
+    for (const auto& [name, nodes] : places) {
+      if (std::ranges::count(nodes, node) > 0) words[kind] = name;
+    }
+  }
+  return words;
+}
+
+/// kubectl has no variable for its context, but the first file that names one decides.
+Result<std::vector<std::string>> PodCluster::tool_environment() const {
+  const Access& access = api_.access();
+  if (access.context.empty()) return std::vector<std::string>();
+  const std::string choice = std::filesystem::absolute(options_.log_directory) / ".kube-context";
+  const Status written = os::replace_file(
+      choice, json::serialize(json::object{{"current-context", access.context}}), os::Durable::kNo);
+  if (!written.ok()) return written.error();
+  return std::vector{fmt::format("KUBECONFIG={}:{}", choice, fmt::join(access.files, ":"))};
+}
+
+void PodCluster::expect_replacements(bool expected) {
+  for (const Member& member : members_) expect_replacement(member.node, expected);
+}
+
+bool PodCluster::has_all_nodes() const {
+  return std::ranges::all_of(members_, [this](const Member& member) {
+    const Pod pod = pod_of(member);
+    return !member.agent_id.empty() && pod.uid == member.pod_uid && !pod.deleted &&
+           check_running(member).ok();
+  });
 }
 
 Result<std::string> PodCluster::route(NodeId node) {

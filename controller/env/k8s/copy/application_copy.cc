@@ -329,7 +329,13 @@ class ApplicationCopy final : public SupervisedPods {
     if (const std::vector<Death> ended = deaths(); !ended.empty())
       return invalid_argument(
           fmt::format("{} failed to start: {}", options_.name_of(ended.front().node), ended.front().reason));
-    for (const Member& member : members_) {
+    for (Member& member : members_) {
+      // Once may be a name server that is not ready yet.
+      if (pod_of(member).container(kCopyAgent).restarts > 1) {
+        member.agent = kCopyAgent;
+        return invalid_argument(
+            fmt::format("the agent in {} cannot start; {}", member.pod, log_end(member, "agent")));
+      }
       // Once may be a script that calls something too early.
       if (member.failed_starts > 1)
         return invalid_argument(
@@ -438,7 +444,7 @@ class ApplicationCopy final : public SupervisedPods {
   std::vector<Upgrade> upgrades_;
   std::map<NodeId, LogStream> relays_;
   ApiWaiter waiter_{api_};
-  Installer installer_{patience()};
+  Installer installer_{patience(), application_.applies_on_server};
   CopyGate gate_;
   std::map<NodeId, std::string> filed_;  ///< what pod_file has
   std::vector<NodeId> ready_at_start_;   ///< of those with a readiness probe

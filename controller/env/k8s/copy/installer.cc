@@ -90,6 +90,7 @@ Status check_job(const json::value& job) {
 
 Async<Status> Installer::apply(ApiWaiter& api, std::vector<json::value> objects, std::string verb,
                                UpgradeSteps& steps) {
+  is_upgrading_ = verb == "upgrade";
   const std::vector<json::value> before = objects_at(objects, "pre-" + verb);
   steps.ran_hooks = !before.empty();
   Status done = co_await run_hooks(api, before, steps);
@@ -157,20 +158,15 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object, Up
   const std::string name = text_at(object, "/metadata/name");
   // A chart may still have the version that Kubernetes 1.25 removed.
   if (kind == "PodDisruptionBudget") object.as_object()["apiVersion"] = "policy/v1";
-  const std::string body = json::serialize(object);
-  Result<std::string> made = co_await api.ask("POST", collection_of(object), body);
-  if (!made.ok() && made.error().code == ErrorCode::kUnavailable) {
-    // The cluster fills in parts of these, which a replacement would have to repeat.
-    const bool merges = kind == "PersistentVolumeClaim" || kind == "ServiceAccount" || kind == "Job";
-    if (kind == "PodDisruptionBudget") {
-      json::object change = {{"op", "replace"}, {"path", "/spec"}};
-      change["value"] = part_at(object, "/spec");
-      made = co_await api.ask("PATCH", resource_named(object, name), "[" + json::serialize(change) + "]");
-    } else {
-      const char* method = merges ? "PATCH" : "PUT";
-      made = co_await api.ask(method, resource_named(object, name), body);
-    }
-  }
+  Result<std::string> made = std::string();
+  const bool is_applied = applies_on_server_ && !name.empty();
+  if (is_applied)
+    made = co_await api.ask("PATCH", resource_named(object, name).append(kServerSideApply),
+                            json::serialize(object));
+  // Helm 3 must have installed such a release, and Helm 4 then goes on in the same way.
+  if (!made.ok() && made.error().code == ErrorCode::kInvalidArgument && !is_upgrading_)
+    applies_on_server_ = false;
+  if (!is_applied || !applies_on_server_) made = co_await create_or_replace(api, object);
   if (!made.ok()) {
     steps.was_rejected = made.error().code == ErrorCode::kInvalidArgument;
     co_return invalid_argument(fmt::format("cannot apply the {} {}: {}", kind, terminal_text(name),
@@ -179,6 +175,23 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object, Up
   const json::value answer = read_json(*made);
   if (kind == "Service") services_[name] = answer;
   co_return text_at(answer, "/metadata/name");
+}
+
+Async<Result<std::string>> Installer::create_or_replace(ApiWaiter& api, json::value object) {
+  const std::string kind = text_at(object, "/kind");
+  const std::string resource = resource_named(object, text_at(object, "/metadata/name"));
+  const std::string body = json::serialize(object);
+  Result<std::string> made = co_await api.ask("POST", collection_of(object), body);
+  if (made.ok() || made.error().code != ErrorCode::kUnavailable) co_return made;
+  if (kind == "PodDisruptionBudget") {
+    json::object change = {{"op", "replace"}, {"path", "/spec"}};
+    change["value"] = part_at(object, "/spec");
+    co_return co_await api.ask("PATCH", resource, "[" + json::serialize(change) + "]");
+  }
+  // The cluster fills in parts of these, which a replacement would have to repeat.
+  const bool merges = kind == "PersistentVolumeClaim" || kind == "ServiceAccount" || kind == "Job";
+  const char* method = merges ? "PATCH" : "PUT";
+  co_return co_await api.ask(method, resource, body);
 }
 
 Async<Status> Installer::run_hooks(ApiWaiter& api, std::vector<json::value> hooks, UpgradeSteps& steps) {

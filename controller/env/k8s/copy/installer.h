@@ -20,8 +20,9 @@ inline constexpr const char* kExpiresNote = "ordeal.expires";
 
 class Installer {
  public:
-  /// `hook_limit`: for each hook to finish.
-  explicit Installer(Duration hook_limit) : hook_limit_(hook_limit) {}
+  /// `hook_limit`: for each hook to finish. `applies_on_server`: as Helm 4 does, which meets more refusals.
+  Installer(Duration hook_limit, bool applies_on_server)
+      : hook_limit_(hook_limit), applies_on_server_(applies_on_server) {}
 
   /// `verb`: "install" or "upgrade". An upgrade removes the ordinary objects that it does not have, and waits
   /// for the Jobs that it creates.
@@ -38,12 +39,16 @@ class Installer {
   [[nodiscard]] const std::vector<std::string>& jobs() const { return jobs_; }
 
  private:
+  /// As Helm 3 does.
+  static Async<Result<std::string>> create_or_replace(ApiWaiter& api, json::value object);
   Async<Status> run_hooks(ApiWaiter& api, std::vector<json::value> hooks, UpgradeSteps& steps);
   Async<Status> put_ordinary(ApiWaiter& api, std::vector<json::value> objects, UpgradeSteps& steps);
   Async<Status> remove(ApiWaiter& api, std::string resource);
   Async<Status> await_job(ApiWaiter& api, std::string name, UpgradeSteps& steps);
 
   Duration hook_limit_;
+  bool applies_on_server_;
+  bool is_upgrading_ = false;
   std::map<std::string, json::value> installed_;  ///< the ordinary objects, by resource: "services/web"
   std::map<std::string, json::value> services_;
   std::vector<std::string> jobs_;
