@@ -23,10 +23,13 @@ bool FaultRunner::is_member_change(const FaultRequest& request) const {
 
 void FaultRunner::plan_companions(const Plan& plan) {
   if (!changes_members(plan) || !plan.random_faults || !plan.random_faults->has(FaultKind::kMembers)) return;
-  for (FaultRequest& request : has_choice(plan)
-                                   ? chosen_deck(plan, {}, {})
-                                   : fitting_requests(*plan.random_faults, "members", plan.nodes)) {
-    if (request.is(FaultKind::kMembers)) companions_[request.shape].push_back(std::move(request));
+  for (const char* kind : {"members", "partition"}) {
+    for (FaultRequest& request : has_choice(plan) ? chosen_deck(plan, {}, {})
+                                                  : fitting_requests(*plan.random_faults, kind, plan.nodes)) {
+      if (request.fault != kind) continue;
+      if (request.is(FaultShape::kPartitionIsolateOne) && request.target == "leader") leader_cut_ = request;
+      if (request.is(FaultKind::kMembers)) companions_[request.shape].push_back(std::move(request));
+    }
   }
 }
 
@@ -41,7 +44,11 @@ void FaultRunner::enqueue_companion(MonotonicTime at) {
 
 /// Bugs need both orders: a fault that interrupts a change, and a change that is asked during a fault.
 void FaultRunner::accompany(Waiting fault, MonotonicTime now) {
-  if (rng_.chance(1, 3)) {
+  if (fault.due.request.is(FaultKind::kPartition) && leader_cut_ && !may_lack_leader_ && rng_.chance(1, 2)) {
+    // Few of all partitions cut the leader off, and most published bugs need that.
+    fault.due.request = *leader_cut_;
+    fault.due.change_after = Duration();
+  } else if (rng_.chance(1, 3)) {
     enqueue_companion(now);
     fault.again = now + Duration(rng_.between(0, kChangeLeadMax.ns()));
   } else {
@@ -90,8 +97,11 @@ Result<FaultSpec> FaultRunner::choose_member_change(const DueFault& due, Cluster
   // Most published bugs need a leader that is asked for a removal which it cannot commit.
   const bool is_cut_off =
       roster.unreachable.size() * 2 >= roster.members.size() && !is_struck_itself(cluster.leader);
-  if (due.is_companion && is_cut_off && companions_.contains("remove") && rng_.chance(2, 3))
-    request = FaultRequest{"members", "remove", rng_.chance(1, roster.members.size()) ? "leader" : "one"};
+  if (due.is_companion && is_cut_off && companions_.contains("remove") && rng_.chance(5, 6)) {
+    // One of two members can commit the other's removal alone.
+    const bool removes_itself = roster.members.size() == 2 || rng_.chance(1, roster.members.size());
+    request = FaultRequest{"members", "remove", removes_itself ? "leader" : "one"};
+  }
   if (!request.ok()) return request.error();
   Result<MembersFault> change = ordeal::choose_member_change(*request, due.random, roster, cluster, rng_);
   if (!change.ok()) return change.error();

@@ -25,15 +25,3 @@ members:
   # The command `add` asks the new node for its identity.
   start_before_add: true
   join_options: {state: joins}
-plan:
-  load: {concurrency: 10, rate: 50}
-  client: {operation_timeout: 500ms}
-  faults:
-    random:
-      kinds: [members, partition, kill]
-      # An election takes under a second, so short faults suffice, and more of them fit into a run.
-      gap: [100ms, 500ms]
-      duration: [1500ms, 2s]
-      # Two of the mistakes need a leader that is cut off while it removes somebody.
-      targets: [leader, leader, one]
-      shapes: {partition: [isolate-one], members: [add, remove]}
