@@ -17,7 +17,7 @@ image_of() {
 install_servers() (
   # shellcheck source=/dev/null
   source "$tests/../../cmake/packages.sh"
-  ordeal_install_idle nginx nodejs python3-grpcio python3-pkg-resources sqlite3
+  ordeal_install_idle nginx nodejs python3-grpcio python3-pkg-resources sqlite3 postgresql patroni python3-etcd python3-psycopg2
 )
 server_images() {
   local modules=/usr/lib/python3/dist-packages parts

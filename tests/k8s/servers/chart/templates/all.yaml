@@ -1,4 +1,11 @@
 {{- $v := .Values }}
+{{- $next := ternary $v.mistake "" .Release.IsUpgrade }}
+apiVersion: v1
+kind: Secret
+metadata: {name: app}
+data:
+  password: {{ b64enc "" }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: app}
@@ -20,6 +27,8 @@ spec:
   replicas: {{ if and (eq $v.server "grpc") (eq $name "web") }}1{{ else }}{{ $v.replicas }}{{ end }}
   {{- if eq $v.mistake "no-surge" }}
   strategy: {rollingUpdate: {maxUnavailable: 1, maxSurge: 0}}
+  {{- else if eq $next "recreate" }}
+  strategy: {type: Recreate}
   {{- end }}
   selector: {matchLabels: {app: {{ $name }}{{ if eq $v.mistake "immutable" }}, version: "{{ $v.version }}"{{ end }}}}
   template:
@@ -39,10 +48,12 @@ spec:
           {{- else if eq $v.server "grpc" }}
           command: [python3, /app/rpc.py, {{ $name }}]
           {{- end }}
-          env: [{name: MODE, value: {{ $v.mode }}}]
+          env:
+            - {name: MODE, value: {{ $v.mode }}}
+            - {name: {{ if eq $next "twice-in-env" }}MODE{{ else }}PASSWORD{{ end }}, valueFrom: {secretKeyRef: {name: app, key: password}}}
           resources: {requests: {cpu: 100m}}
           volumeMounts: [{name: app, mountPath: /app}]
-          readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}
+          {{ if eq $next "misspelt-field" }}readynessProbe{{ else }}readinessProbe{{ end }}: {tcpSocket: {port: 8080}, periodSeconds: 1}
           {{- if eq $v.preStop "sleep" }}
           lifecycle: {preStop: {sleep: {seconds: 4}}}
           {{- else if eq $v.preStop "quit" }}
