@@ -1,13 +1,14 @@
 # Programs that say what they see of their clocks and their disk. No preloaded library reaches the static ones.
-foreach(source shim_subject deadline_subject)
-  foreach(subject ${source} ${source}_static)
-    add_executable(${subject} ${source}.cc)
+foreach(source shim_subject.cc deadline_subject.cc)
+  cmake_path(GET source STEM name)
+  foreach(subject ${name} ${name}_static)
+    add_executable(${subject} ${source})
     target_link_libraries(${subject} PRIVATE Threads::Threads rt)
     target_include_directories(${subject} PRIVATE ${PROJECT_SOURCE_DIR})
     ordeal_compile_options(${subject})
     set_target_properties(${subject} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   endforeach()
-  target_link_options(${source}_static PRIVATE -static)
+  target_link_options(${name}_static PRIVATE -static)
 endforeach()
 
 # A build with sanitizers has no library to preload.
