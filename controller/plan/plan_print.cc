@@ -195,7 +195,7 @@ std::string faults_part(const Plan& plan) {
       if (!names.empty()) out += fmt::format("    {}: {}\n", key, list(names));
     }
   }
-  if (plan.rounds_repeat != 1 && !plan.fault_events.empty())
+  if (plan.rounds_repeat != 1 && (!plan.fault_events.empty() || deals_rounds(plan)))
     out += fmt::format("  repeat: {}\n", plan.rounds_repeat);
   if (!plan.fault_events.empty()) out += "  events:\n";
   for (const FaultEvent& event : plan.fault_events) out += event_line(event);

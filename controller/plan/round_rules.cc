@@ -52,6 +52,14 @@ Duration longest_load(const Plan& plan) {
   return plan.time_limit + each * std::ssize(plan.system.roles);
 }
 
+bool deals_rounds(const Plan& plan) {
+  return plan.random_faults && plan.random_faults->in_rounds && plan.random_faults->follows_dependencies;
+}
+
+bool ends_at_failed_round(const Plan& plan) {
+  return plan.is_inspected || (deals_rounds(plan) && plan.rounds_repeat > 1);
+}
+
 std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan) {
   if (auto problem = plan.random_faults ? check_long_outages(*plan.random_faults) : std::nullopt)
     return problem;
@@ -67,7 +75,8 @@ std::optional<PlanProblem> find_problem_of_rounds(const Plan& plan) {
     if (auto problem = check_round_event(plan.fault_events[i], path)) return problem;
   }
   if (Problem problem = check_range("faults.repeat", plan.rounds_repeat, 1, kRoundsMax)) return problem;
-  if (!has_rounds && plan.rounds_repeat != 1 && (!plan.fault_events.empty() || plan.random_faults))
+  if (!has_rounds && !deals_rounds(plan) && plan.rounds_repeat != 1 &&
+      (!plan.fault_events.empty() || plan.random_faults))
     return PlanProblem{"faults.repeat", "repeats rounds, but no event has 'round'. Add it, or use 'every'"};
   if (has_rounds && (plan.random_faults || !plan.standing_faults.empty()))
     return PlanProblem{plan.random_faults ? "faults.random" : "faults.standing",

@@ -20,6 +20,11 @@ inline constexpr Duration kUsualOutage = seconds(40);
 /// The time limit, and what long outages may add to it at most.
 [[nodiscard]] Duration longest_load(const Plan& plan);
 
+/// Whether each random fault gets a round of its own, and the load ends when all have had theirs.
+[[nodiscard]] bool deals_rounds(const Plan& plan);
+/// With --inspect and with several tries, one failure is all that is looked for.
+[[nodiscard]] bool ends_at_failed_round(const Plan& plan);
+
 /// Whether RandomFaults::in_rounds may be set.
 [[nodiscard]] bool can_play_random_rounds(const Plan& plan);
 

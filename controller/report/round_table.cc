@@ -56,8 +56,9 @@ std::string exits_cell(const RoundResult& round) {
 
 /// The words of `ordeal run` as typed, without the flags that choose rounds, seeds or files for results.
 std::vector<std::string> words_for_one_round(const std::vector<std::string>& typed) {
-  static const std::set<std::string_view> with_value = {"--only",  "--skip",  "--seeds",   "--test-count",
-                                                        "--shard", "--junit", "--summary", "--parallel"};
+  static const std::set<std::string_view> with_value = {"--only",       "--skip",     "--seeds",
+                                                        "--test-count", "--shard",    "--junit",
+                                                        "--summary",    "--parallel", "--tries"};
   static const std::set<std::string_view> without_value = {"--json", "--junit-names", "--inspect"};
   std::vector<std::string> words = {"ordeal"};
   for (std::size_t i = 1; i < typed.size(); ++i) {
@@ -99,6 +100,10 @@ std::string replay_command(const RunInfo& info, const RoundResult& round) {
   if (round.name.empty() || !is_run(typed) || round.name.find("members ") != std::string::npos) return "";
   std::vector<std::string> words = words_for_one_round(typed);
   words.insert(words.end(), {"--only", round.name});
+  // Most failures of an application depend on timing. A long outage takes about five times as long as a
+  // fault.
+  if (words[1] == "run" && !info.node_names.empty() && !info.components.empty())
+    words.insert(words.end(), {"--tries", round.healed - round.began > seconds(20) ? "5" : "20"});
   return command_words(words);
 }
 

@@ -2,6 +2,7 @@
 
 #include "checkers/simple/round_terms.h"
 #include "controller/plan/round_choice.h"
+#include "controller/plan/round_rules.h"
 #include "controller/plan/stand_ins.h"
 
 #include <fmt/format.h>
@@ -27,6 +28,16 @@ std::vector<FaultRequest> earliest_cards(const std::vector<FaultRequest>& cards,
   return restarts.empty() ? cards : restarts;
 }
 
+/// The cards that have had the fewest tries, so that each gets its first before any gets its second.
+std::vector<FaultRequest> next_in_turn(std::vector<FaultRequest> cards,
+                                       const std::vector<FaultRequest>& tried, std::int64_t tries_max) {
+  const auto tries_of = [&](const FaultRequest& card) { return std::ranges::count(tried, card); };
+  std::int64_t fewest = tries_max - 1;
+  for (const FaultRequest& card : cards) fewest = std::min(fewest, tries_of(card));
+  std::erase_if(cards, [&](const FaultRequest& card) { return tries_of(card) > fewest; });
+  return cards;
+}
+
 }  // namespace
 
 RandomRounds::RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& examiner, Tally& tally,
@@ -50,17 +61,21 @@ RandomRounds::RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& exam
 
 std::vector<FaultRequest> RandomRounds::untried() const {
   const Checkup& seen = examiner_.health().learned();
-  std::vector<FaultRequest> deck = chosen_deck(plan_, seen.running, seen.connections);
-  std::erase_if(deck, [&](const FaultRequest& card) { return std::ranges::count(tried_, card) > 0; });
-  return deck;
+  return next_in_turn(chosen_deck(plan_, seen.running, seen.connections), tried_, plan_.rounds_repeat);
 }
 
 std::vector<FaultRequest> RandomRounds::untried_outages() const {
   const Checkup& seen = examiner_.health().learned();
-  std::vector<FaultRequest> outages = chosen_outages(plan_, seen.running, seen.connections);
-  std::erase_if(outages,
-                [&](const FaultRequest& outage) { return tried_outages_.contains(name_of_outage(outage)); });
-  return outages;
+  return next_in_turn(chosen_outages(plan_, seen.running, seen.connections), tried_outages_,
+                      plan_.rounds_repeat);
+}
+
+bool RandomRounds::may_restart() const {
+  return !plan_.system.is_attached && !plan_.stop_at_violation && !ends_at_failed_round(plan_);
+}
+
+std::string RandomRounds::name_of(const FaultRequest& card, bool is_long) const {
+  return is_long ? name_of_outage(card) : name_of_fault(card, "", node_names_of(plan_));
 }
 
 bool RandomRounds::begin_outage(MonotonicTime now) {
@@ -69,7 +84,7 @@ bool RandomRounds::begin_outage(MonotonicTime now) {
     return false;
   due_ = {outages.front(), random_.outage, /*random=*/true};
   due_.prefers_leader = true;
-  tried_outages_.insert(name_of_outage(due_.request));
+  tried_outages_.push_back(due_.request);
   is_long_ = true;
   begin_round(now);
   return true;
@@ -215,14 +230,16 @@ bool RandomRounds::recovered(MonotonicTime now, RunOutput& output) {
       (was_busy(*restarted_, now) || !was_busy(*restarted_ - plan_.expect_recovery, *restarted_)))
     recorder_.append(make_op(kNemesisProcess, kCuredByRestart, {}, span_of_round(*restarted_)), now, output);
   output.steps.push_back(round_words() + ": recovered");
+  if (!restarted_ && !fault_.empty()) ++passes_[name_of(due_.request, is_long_)];
   if (!is_long_ && !restarted_) lengths_.push_back(now - began_);
   return begin_next(now);
 }
 
 bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput& output) {
+  has_failed_ = true;
   const bool restarts = has_failed && !restarted_ && may_restart();
   output.notes.push_back(fmt::format("{}: {}, so {}", round_words(),
-                                     plan_.is_inspected && has_failed ? "failed" : "did not recover",
+                                     ends_at_failed_round(plan_) && has_failed ? "failed" : "did not recover",
                                      restarts ? "all nodes are restarted" : "the load ends"));
   // A finding outranks this. If the verdict excuses that finding, the restart must not make the run valid.
   if (has_failed && !restarted_) {
@@ -234,8 +251,9 @@ bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput&
   if (!restarts) {
     tally_.leave_unchecked(
         "rounds-unplayed",
-        plan_.is_inspected
-            ? fmt::format("further faults, because --inspect ended the load after round {}", round_)
+        ends_at_failed_round(plan_)
+            ? fmt::format("further faults, because {} ended the load after round {}",
+                          plan_.is_inspected ? "--inspect" : "a failure", round_)
             : fmt::format("further faults, because the system did not recover in time after round {}",
                           round_));
     return false;
@@ -258,20 +276,50 @@ std::optional<Duration> RandomRounds::time_left(MonotonicTime now) const {
                        : std::accumulate(lengths_.begin(), lengths_.end(), Duration()) / std::ssize(lengths_);
   const Duration long_round = kRestBeforeOutage + random_.outage + each;
   const Duration present = round_ == 0 ? Duration() : began_ + (is_long_ ? long_round : each) - now;
-  return std::max(present, Duration()) + each * std::ssize(untried()) +
-         long_round * std::ssize(untried_outages());
+  const Checkup& seen = examiner_.health().learned();
+  const auto left = [&](const std::vector<FaultRequest>& cards, const std::vector<FaultRequest>& tried) {
+    return std::max<std::int64_t>(std::ssize(cards) * plan_.rounds_repeat - std::ssize(tried), 0);
+  };
+  return std::max(present, Duration()) +
+         each * left(chosen_deck(plan_, seen.running, seen.connections), tried_) +
+         long_round * left(chosen_outages(plan_, seen.running, seen.connections), tried_outages_);
+}
+
+/// Who chooses a round wants to know whether its failure is gone, and most failures depend on timing.
+void RandomRounds::note_tries() {
+  if (passes_.empty()) return;
+  const auto& [name, tries] =
+      *std::ranges::min_element(passes_, {}, [](const auto& each) { return each.second; });
+  // The least rate of failure that this many tries would have missed less than once in 20 runs.
+  int percent = 1;
+  for (;; ++percent) {
+    double missed = 1;
+    for (std::uint32_t i = 0; i < tries; ++i) missed *= (100 - percent) / 100.0;
+    if (missed <= 0.05) break;
+  }
+  tally_.leave_unchecked(
+      "few-tries",
+      tries == 1
+          ? fmt::format("whether a failure is gone, because {} was tried only once. Add --tries 20", name)
+          : fmt::format("a failure that shows in fewer than {}% of tries. {} was tried {} times", percent,
+                        name, tries));
 }
 
 void RandomRounds::load_ended() {
   const Checkup& seen = examiner_.health().learned();
   if (const Status named = check_only(plan_, seen.running, seen.connections); !named.ok())
     tally_.blame("round-not-found", "among the connections that the run saw, " + named.error().message);
+  if (random_.follows_dependencies && !has_failed_ && (!random_.only.empty() || plan_.rounds_repeat > 1))
+    note_tries();
   std::vector<std::string> names;
-  for (const FaultRequest& card : random_.follows_dependencies ? untried() : std::vector<FaultRequest>())
-    names.push_back(name_of_fault(card, "", node_names_of(plan_)));
-  for (const FaultRequest& outage : untried_outages()) names.push_back(name_of_outage(outage));
-  // With --inspect, the failed round has said why no more were played.
-  if (!names.empty() && !plan_.is_inspected)
+  for (const FaultRequest& card : random_.follows_dependencies ? untried() : std::vector<FaultRequest>()) {
+    if (!std::ranges::contains(tried_, card)) names.push_back(name_of(card, false));
+  }
+  for (const FaultRequest& outage : untried_outages()) {
+    if (!std::ranges::contains(tried_outages_, outage)) names.push_back(name_of(outage, true));
+  }
+  // The failed round has said why no more were played.
+  if (!names.empty() && !(has_failed_ && ends_at_failed_round(plan_)))
     tally_.leave_unchecked("rounds-unplayed",
                            fmt::format("{}, because the load ended first", fmt::join(names, ", ")));
 }

@@ -52,7 +52,10 @@ class RandomRounds {
   [[nodiscard]] bool restart_or_end(bool has_failed, MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool waits_longer(MonotonicTime now, RunOutput& output);
   [[nodiscard]] bool was_busy(MonotonicTime from, MonotonicTime to) const;
-  [[nodiscard]] bool may_restart() const { return !plan_.system.is_attached && !plan_.stop_at_violation; }
+  [[nodiscard]] bool may_restart() const;
+  /// Of a round that is dealt.
+  [[nodiscard]] std::string name_of(const FaultRequest& card, bool is_long) const;
+  void note_tries();
   [[nodiscard]] Value::Map span_of_round(MonotonicTime end) const;
   [[nodiscard]] std::string round_words() const;
 
@@ -68,9 +71,11 @@ class RandomRounds {
   MonotonicTime healed_;
   MonotonicTime load_limit_;
   std::size_t round_ = 0;
-  std::vector<Duration> lengths_;  ///< of the short rounds that are over
-  std::vector<FaultRequest> tried_;
-  std::set<std::string> tried_outages_;  ///< by name
+  std::vector<Duration> lengths_;                ///< of the short rounds that are over
+  std::vector<FaultRequest> tried_;              ///< once for each try
+  std::vector<FaultRequest> tried_outages_;      ///< likewise
+  std::map<std::string, std::uint32_t> passes_;  ///< by name: the tries that took effect, and were survived
+  bool has_failed_ = false;
   StallTimes stalls_;
   std::optional<Value::Map> late_round_;  ///< its span, while it is played once more
 

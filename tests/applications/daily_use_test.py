@@ -74,7 +74,7 @@ class Long(DailyUse):
         said = self.ordeal(*RUN, **LOSSY).stdout
         self.assertIn("round 1 alone: ", said)
         command = shlex.split(re.search(r"(?m)^round 1 alone: ordeal (.*)", said)[1])
-        self.assertEqual(command, [*RUN, "--only", "kill worker"])
+        self.assertEqual(command, [*RUN, "--only", "kill worker", "--tries", "20"])
         alone = self.ordeal(*command, **LOSSY)
         self.assertEqual(alone.returncode, 1, alone.stdout)
         entry = re.search(r"(?m)^  - \{round: .*", alone.stdout)[0].replace("WHY", '"<b>not now</b>"')

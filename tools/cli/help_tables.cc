@@ -130,8 +130,8 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
         {"System", {"--protocol", "--plant", "--system", "--set", "--nodes"}},
         {"Load", {"--workload", "--fencing", "--concurrency", "--rate", "--open-loop", "--time-limit"}},
         {"Faults and checks",
-         {"--nemesis", "--only", "--skip", "--inspect", "--model", "--stop-at-violation", "--recovery",
-          "--check-seconds"}},
+         {"--nemesis", "--only", "--skip", "--tries", "--inspect", "--model", "--stop-at-violation",
+          "--recovery", "--check-seconds"}},
         output,
         {"Docker and other environments", {"--env", "--attach", "--selector", "--record-replies", "--yes"}}};
   }

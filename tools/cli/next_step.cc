@@ -43,6 +43,8 @@ std::string step_after_valid_run(const Plan& plan, const report::VerdictRecord& 
   if (std::ranges::count(record.unchecked, "half-done", &Unchecked::code) > 0)
     return "some writes were not acknowledged, and ended half done. If a write must be all or nothing, add "
            "`atomic: true` to `commands`, and run it again";
+  if (plan.rounds_repeat == 1 && std::ranges::contains(record.unchecked, "few-tries", &Unchecked::code))
+    return "one try can miss a failure. To see whether it is gone, add --tries 20";
   if (!(plan.random_faults ? plan.random_faults->only : plan.races.only).empty())
     return "play all rounds again, without --only";
   if (plays_races(plan)) return "add further requests to `requests` (docs/guides/races.md)";

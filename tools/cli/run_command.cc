@@ -8,6 +8,7 @@
 #include "controller/env/application/application.h"
 #include "controller/env/places.h"
 #include "controller/plan/protocol_rules.h"
+#include "controller/plan/round_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/encode.h"
 #include "controller/run/commands/command_terms.h"
@@ -54,6 +55,7 @@ struct RunCommandOptions {
   env::PlaceSettings places;
   std::string store = "store";
   std::uint32_t test_count = 1;
+  std::uint32_t tries = 1;
   std::optional<std::string> seeds;  ///< in place of the plan's seed and `test_count`, until one is invalid
   std::optional<Shard> shard;        ///< of those runs; none: all
   ParallelOptions parallel;
@@ -282,6 +284,19 @@ void add_round_options(CLI::App& command, RunCommandOptions& options) {
                 "Keep an application's copy up after the first failed round. Ordeal prints how to open a "
                 "shell in each component, and waits for Ctrl-C.")
       ->excludes("--test-count", "--seeds", "--shard", "--parallel");
+  add_number(command, "--tries", {1, 100}, options.tries,
+             "Play each round up to this many times, and stop at the first failure. The rounds of an "
+             "application's default plan share one copy. Any other plan gets a run for each try.")
+      ->excludes("--test-count", "--seeds");
+}
+
+void take_tries(RunCommandOptions& options, Plan& plan) {
+  if (options.tries == 1) return;
+  if (deals_rounds(plan)) {
+    plan.rounds_repeat = options.tries;
+  } else if (!options.inspect) {
+    options.test_count = options.tries;
+  }
 }
 
 Status prepare_inspection(campaign::CampaignOptions& run) {
@@ -378,6 +393,7 @@ int run_command(RunCommandOptions options, const char* command) {
         "--shard requires --seed, or each shard would pick its own seeds. Give all shards the same --seed"));
   campaign::CampaignOptions run;
   run.plan = made->plan;
+  take_tries(options, run.plan);
   run.plan_given = made->given;
   run.system = made->system;
   run.place = &where->place;

@@ -6,6 +6,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/clients/program_client.h"
+#include "controller/plan/round_rules.h"
 #include "controller/run/commands/command_watch.h"
 #include "controller/run/commands/differences.h"
 #include "controller/run/commands/error_replies.h"
@@ -279,7 +280,7 @@ class MarkCounts final : public CommandWatch {
     if (stage_ == Stage::kLoad) {
       if (progress_ != Progress::kOpen || footprints_.write(footprints_.newest()).began < at(healed_at_))
         return;
-      if (fastest_count_ > kSlowCount && counting_time_ > kSlowCountsMax && !plan_.is_inspected)
+      if (fastest_count_ > kSlowCount && counting_time_ > kSlowCountsMax && !ends_at_failed_round(plan_))
         return settle(false, now.monotonic, output);
       if (!wait_) wait_ = Wait{now.monotonic};
       if (holds_load(now.monotonic) && now.monotonic > last_write_ + kHeldWriteGap) write(now, output);
@@ -383,15 +384,15 @@ class MarkCounts final : public CommandWatch {
     const std::int64_t pending =
         footprints_.count_pending(at(wait_->began) + (goes_on_losing ? kHoldAfter : Duration()));
     // Two counts with writes between them show whether marks leave a place.
-    if (pending == 0 && wait_->counts >= 2 && plan_.is_inspected && keeps_round_open(now)) return;
+    if (pending == 0 && wait_->counts >= 2 && ends_at_failed_round(plan_) && keeps_round_open(now)) return;
     if (pending == 0 && wait_->counts >= 2) return follow_values(now, output);
     // A worker that is busy with writes of unknown outcome makes progress too.
     if (!has_stalled(pending - footprints_.count_right(), now) || pending == 0) return;
     record_stall(pending, now, output);
   }
 
-  /// Usually only the final count decides about wrong writes. A user who wants to look at the system needs to
-  /// know before the next fault.
+  /// Usually only the final count decides about wrong writes. A load that ends with its first failed round
+  /// needs to know before the next fault.
   bool keeps_round_open(MonotonicTime now) {
     if (!has_wrong_writes()) return false;
     if (now > wait_->began + plan_.expect_recovery) progress_ = Progress::kFailed;

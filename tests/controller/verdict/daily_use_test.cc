@@ -16,7 +16,9 @@
 namespace ordeal::testing {
 namespace {
 
+using ::testing::Contains;
 using ::testing::ElementsAre;
+using ::testing::Field;
 using ::testing::HasSubstr;
 
 /// It kills each component once.
@@ -70,6 +72,27 @@ TEST(RoundChoice, AConnectionThatTheRunDoesNotSeeMakesItVacuous) {
   const report::VerdictRecord record = verdict_of_shop(scenario);
   ASSERT_EQ(record.verdict, report::RunVerdict::kVacuous);
   EXPECT_THAT(record.vacuous.front().text, HasSubstr("'long kill web' matches no round"));
+}
+
+TEST(RoundChoice, APassSaysHowOftenTheRoundWasTried) {
+  ShopScenario scenario = shop_in_rounds(Trait::kPlain);
+  ASSERT_TRUE(choose_rounds({"kill db"}, {}, scenario.plan).ok());
+  const auto says = [](const char* words) { return Contains(Field(&Unchecked::text, HasSubstr(words))); };
+  EXPECT_THAT(verdict_of_shop(scenario).unchecked, says("kill db was tried only once"));
+  scenario.plan.rounds_repeat = 5;
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  EXPECT_EQ(record.exit_code, 0);
+  EXPECT_EQ(names_of_rounds(record), std::vector<std::string>(5, "kill db"));
+  EXPECT_THAT(record.unchecked, says("fewer than 46% of tries. kill db was tried 5 times"));
+}
+
+TEST(RoundChoice, TriesEndWithTheFirstFailure) {
+  ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs);
+  ASSERT_TRUE(choose_rounds({"kill db"}, {}, scenario.plan).ok());
+  scenario.plan.rounds_repeat = 5;
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  EXPECT_EQ(record.exit_code, 1);
+  EXPECT_THAT(names_of_rounds(record), ElementsAre("kill db"));
 }
 
 TEST(Inspection, TheLoadEndsWithTheFirstRoundThatLosesAWrite) {

@@ -406,9 +406,10 @@ class ApplicationCopy final : public SupervisedPods {
     std::vector<std::string> pods;
     for (const Member& member : members_) {
       note_readiness(member);
-      pods.push_back(fmt::format("{} is {}", node_name(member.node), member.pod));
+      if (member.pod != options_.name_of(member.node))
+        pods.push_back(fmt::format("{} is {}", node_name(member.node), member.pod));
     }
-    application_.notes.push_back(fmt::format("among its pods, {}", fmt::join(pods, ", ")));
+    if (!pods.empty()) application_.notes.push_back(fmt::format("among its pods, {}", fmt::join(pods, ", ")));
     return {};
   }
 
