@@ -1,21 +1,28 @@
-"""Lists and changes the voters through one node: admin.py list|promote|remove KEYS HOST [NAME]."""
+"""Lists and changes the voters through one node: admin.py list|promote|remove KEYS HOST [MEMBER_HOST]."""
 import json
 import sys
+from typing import Any
 
 from api import call
 
-action, keys, host, *names = sys.argv[1:]
+action, keys, host, *members = sys.argv[1:]
 with open(keys) as file:
     token = json.load(file)["root_token"]
-if action == "remove":
-    status, reply = call(host, "POST", "sys/storage/raft/remove-peer", {"server_id": names[0]}, token, 5)
-elif action == "promote":
+
+
+def ask(method: str, path: str, body: dict[str, str] | None = None) -> Any:
+    status, reply = call(host, method, "sys/storage/raft/" + path, body, token, 5)
+    if status not in (200, 204):
+        sys.exit(f"{status} {reply}")
+    return reply
+
+
+if action == "promote":
     # An empty node joins by itself. Autopilot makes it a voter after this time without trouble.
-    status, reply = call(host, "POST", "sys/storage/raft/autopilot/configuration",
-                         {"server_stabilization_time": "1s"}, token)
+    ask("POST", "autopilot/configuration", {"server_stabilization_time": "1s"})
 else:
-    status, reply = call(host, "GET", "sys/storage/raft/configuration", token=token)
-if status not in (200, 204):
-    sys.exit(f"{status} {reply}")
-if action == "list":
-    print(*(server["node_id"] for server in reply["data"]["config"]["servers"] if server["voter"]))
+    for server in ask("GET", "configuration")["data"]["config"]["servers"]:
+        if action == "list" and server["voter"]:
+            print(server["address"])
+        if action == "remove" and server["address"] == f"{members[0]}:8201":
+            ask("POST", "remove-peer", {"server_id": server["node_id"]})

@@ -13,6 +13,7 @@ needs: {vault: micromamba install -c conda-forge vault, python3: apt-get install
 start_timeout: 120s
 node:
   files:
+    # Without a node_id, an empty node draws a new one. With its old one, it would read its own removal in the log, and seal itself.
     "{{data}}/vault.hcl": |
       disable_mlock = true
       api_addr = "http://{{host}}:8200"
@@ -23,7 +24,6 @@ node:
       }
       storage "raft" {
         path = "{{data}}"
-        node_id = "{{name}}"
         performance_multiplier = 1
         autopilot_reconcile_interval = "{{reconcile}}"
         snapshot_threshold = {{snapshot_threshold}}
@@ -47,6 +47,6 @@ search: {options: {snapshot_threshold: [50], trailing_logs: [20]}}
 members:
   list: [python3, admin.py, list, "{{shared}}/keys.json", "{{host}}"]
   add: [python3, admin.py, promote, "{{shared}}/keys.json", "{{host}}"]
-  remove: [python3, admin.py, remove, "{{shared}}/keys.json", "{{host}}", "{{member_name}}"]
+  remove: [python3, admin.py, remove, "{{shared}}/keys.json", "{{host}}", "{{member_host}}"]
   options: {reconcile: 3s}
   start_before_add: true
