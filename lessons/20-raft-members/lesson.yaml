@@ -181,6 +181,21 @@ steps:
           - {<<: *elected, expect: {type: append_entries, term: {$above: 100}}}
           - {<<: *too_early, else: "A leader must commit an entry in each of its terms before it starts a change. See rule 5."}
           - *finish
+      - name: A node is added again in a later term
+        peers: *peers
+        do:
+          - [*lead, *none_store, {expect: {type: append_entries, term: $old}}]
+          - {answer: {dest: n4, type: append_entries, term: $t}, with: *stored}
+          - [{send: *add}, {send: &write {src: c3, dest: n1, type: write, key: 1, value: 1}}, {send: *write}, {send: *write}]
+          - wait: 500ms
+          - {send: {<<: *to_n1, prev_log_index: 1, prev_log_term: $old, leader_commit: 1, entries: [*null]}, reply: {success: true}}
+          - *all_store
+          - {<<: *ready, expect: {type: append_entries, term: {$above: 100}, leader_commit: {$above: 2}}}
+          - [*none_store, {answer: {dest: n2, type: append_entries, term: $t}, with: *stored}]
+          - never: {dest: c2, type: add_member_ok}
+            else: Only n1 and n2 have this change. What n4 stored in an earlier term was deleted, so a new leader must forget
+              the matchIndex of every node, also of one that is not a member yet.
+          - [{send: {<<: *add, src: c2}}, {wait: 500ms}]
     hints:
       - Two majorities overlap if their configurations differ by one node. How could two leaders get further apart than that?
       - Compare the commit index with the index of the last configuration. Then look at the term of the entry at the commit index.

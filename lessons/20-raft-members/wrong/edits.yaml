@@ -48,3 +48,8 @@ listens to a removed candidate:
   says: keep its term
   replace:
     'request["src"] in self.members or not self.has_leader()': 'True'
+remembers the copies of a former member:
+  says: forget the matchIndex
+  replace:
+    "None})\n        super().become_leader()":
+      "None})\n        old = getattr(self, 'match_index', {}); super().become_leader(); self.match_index = old | self.match_index"
