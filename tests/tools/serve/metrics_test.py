@@ -247,6 +247,9 @@ class Dashboard(Case):
         (variable,) = (one for one in dashboard["templating"]["list"] if one["type"] == "query")
         match, label = re.findall(r"^label_values\((.*), (\w+)\)$", variable["query"])[0]
         self.assertEqual(self.ask(f"label/{label}/values", **{"match[]": match}), [self.run_id])
+        (faults,) = dashboard["annotations"]["list"]
+        self.assertEqual(set(self.evaluate({**faults, "legendFormat": faults["titleFormat"]}, self.run_id)),
+                         {"partition", "pause"})
         for panel in dashboard["panels"]:
             with self.subTest(panel["title"]):
                 # A panel without a check fails here.
