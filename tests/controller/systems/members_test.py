@@ -50,11 +50,13 @@ class Members(FolderTest):
         for commands, words in (({"list": "echo ID: 7"}, "printed 'ID:', which is not a node"),
                                 ({"list": "echo n1 n2"}, "n1 lists n1 and n2 as the members"),
                                 ({"list": "false | cat"}, "printed no member"),
-                                ({"add": "./absent"}, "Correct it in system.yaml"),
+                                ({"add": "true && ./absent"}, "Correct it in system.yaml"),
                                 ({"add": "false"}, "members was never verified")):
             with self.subTest(commands):
                 self.describe_cluster(events(("add", "n4")), **commands)
                 self.assertIn(words, " ".join(self.finish(self.start_run(), 2).split()))
+        self.describe_cluster(events(("add", "n4")), remove="./absent")
+        self.finish(self.start_run("--dry-run"), 254, "members.remove")
 
     def test_a_fault_that_wipes_a_node_is_refused_beside_it(self):
         plan = events(("add", "n4"))
