@@ -1,6 +1,7 @@
 #include "controller/plan/components.h"
 
 #include "common/user_text.h"
+#include "controller/plan/listed_faults.h"
 #include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/client.h"
@@ -200,6 +201,11 @@ std::vector<std::string> notes_on_names(const std::vector<Replica>& replicas, Pl
   for (const NamingText& naming : naming_texts(plan)) {
     for (const auto& [word, separator] : split_target(*naming.text)) used.insert(word);
   }
+  for (const ListedFault& listed : listed_faults(plan)) used.insert(far_component(listed.request.to));
+  for (const FaultEvent& event : plan.fault_events) {
+    if (event.trigger) used.insert(far_component(event.trigger->send.peer));
+  }
+  const NameTable names = name_table(replicas);
   std::vector<std::string> notes;
   for (const Replica& replica : replicas) {
     const std::string& word = replica.numbered_name;
@@ -207,8 +213,8 @@ std::vector<std::string> notes_on_names(const std::vector<Replica>& replicas, Pl
         std::ranges::contains(replicas, word, &Replica::name))
       notes.push_back(
           fmt::format("a plan counts replicas from 1, so its {0} is the pod {1}. For the pod {0}, "
-                      "write {2}{0}",
-                      word, replica.name, kPodPrefix));
+                      "write {2}, or {3}{0} as a target",
+                      word, replica.name, names.at(kPodPrefix + word), kPodPrefix));
   }
   return notes;
 }

@@ -16,6 +16,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
+      activeDeadlineSeconds: 14400 # Otherwise a pod that cannot start would block every later night, and never fail.
       template:
         spec:
           serviceAccountName: ordeal-nightly

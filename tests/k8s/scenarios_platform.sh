@@ -48,7 +48,8 @@ faults:
     where: controller
     inject: [kubectl, drain, "{{machine}}", --pod-selector=app=web]
     verify: [sh, -c, 'kubectl get node {{machine}} | grep -q SchedulingDisabled']
-    heal: [kubectl, uncordon, "{{machine}}"]
+    # The second step fails in any other namespace than the run's.
+    heal: [{run: [kubectl, uncordon, "{{machine}}"]}, {run: [kubectl, rollout, status, deployment/web]}]
 YAML
   local drains=(--system drains -l app=web --plan plan.yaml)
   changes 'fault: drain, target: web-1'

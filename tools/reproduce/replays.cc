@@ -155,7 +155,8 @@ class Replayer {
     const bool was_left_open = target == "one" || target == "follower" || target == "minority" ||
                                target == "majority" || asked.find("when") != nullptr;
     if (was_left_open && event.request.role.empty()) choose_as_before(fault, previous, event.request);
-    if (target == "one" && fault.isolated == std::vector{run_.leader_at(fault.asked)})
+    if (target == "one" && targets_of(fault) == std::vector{run_.leader_at(fault.asked)} &&
+        !event.request.role.empty())
       event.request.target = "leader";
     return event;
   }

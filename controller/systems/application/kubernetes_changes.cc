@@ -161,6 +161,7 @@ bool mounts_the_machine(const json::value& volume) {
 
 /// In a cloud, a fresh claim is a disk that only one machine can mount. The original may have been shared.
 void keep_users_together(const std::string& claim, Objects& objects) {
+  constexpr const char* kRequired = "requiredDuringSchedulingIgnoredDuringExecution";
   const std::string label = fmt::format("ordeal.claim-{:x}", std::hash<std::string>()(claim));
   const auto is_it = [&](const json::value& volume) {
     return os::text_at(volume, "/persistentVolumeClaim/claimName") == claim;
@@ -170,11 +171,17 @@ void keep_users_together(const std::string& claim, Objects& objects) {
         std::ranges::none_of(os::list_at(object.body, "/spec/template/spec/volumes"), is_it))
       continue;
     json::value& pod = object.body.at_pointer("/spec/template");
+    // Pods that must stay apart could then never start.
+    const auto is_strict = [](const json::value& rule) {
+      return os::text_at(rule, "/whenUnsatisfiable") == "DoNotSchedule";
+    };
+    if (!os::list_at(pod, fmt::format("/spec/affinity/podAntiAffinity/{}", kRequired)).empty() ||
+        std::ranges::any_of(os::list_at(pod, "/spec/topologySpreadConstraints"), is_strict))
+      continue;
     json::object term = {{"topologyKey", "kubernetes.io/hostname"}};
     made_object(term["labelSelector"], {"matchLabels"})[label] = "mounted";
     made_object(pod, {"metadata", "labels"})[label] = "mounted";
-    json::value& terms = made_object(
-        pod, {"spec", "affinity", "podAffinity"})["requiredDuringSchedulingIgnoredDuringExecution"];
+    json::value& terms = made_object(pod, {"spec", "affinity", "podAffinity"})[kRequired];
     (terms.is_array() ? terms.get_array() : terms.emplace_array()).push_back(term);
   }
 }

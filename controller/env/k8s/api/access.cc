@@ -170,6 +170,7 @@ Result<Access> access_of(const ConfigEntries& entries, const ConfigEntry& contex
   if (!server.ok()) return server.error();
   Access access;
   access.cluster = context.text("cluster");
+  access.user = context.text("user");
   access.server = *server;
   access.server_name = cluster.text("tls-server-name");
   access.proxy = cluster.text("proxy-url");

@@ -34,6 +34,7 @@ struct Access {
   // Where fresh credentials come from; each may be empty.
   std::string token_file;
   ExecPlugin plugin;
+  std::string user;                ///< its name in the kubeconfig
   std::vector<std::string> files;  ///< of the kubeconfig, as absolute paths
 };
 

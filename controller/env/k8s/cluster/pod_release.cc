@@ -77,13 +77,19 @@ std::map<std::string, std::string> PodCluster::whereabouts(NodeId node) const {
   return words;
 }
 
-/// kubectl has no variable for its context, but the first file that names one decides.
+/// kubectl has no variable for its context, but the first file that names one decides. The user's own context
+/// may have another namespace, in which the original of a copy runs.
 Result<std::vector<std::string>> PodCluster::tool_environment() const {
+  constexpr const char* kContext = "ordeal-run";
   const Access& access = api_.access();
-  if (access.context.empty()) return std::vector<std::string>();
+  if (access.context.empty()) return std::vector{"POD_NAMESPACE=" + access.name_space};
+  json::object context = {{"name", kContext}};
+  context["context"] =
+      json::object{{"cluster", access.cluster}, {"user", access.user}, {"namespace", access.name_space}};
+  json::object config = {{"current-context", kContext}};
+  config["contexts"].emplace_array().push_back(context);
   const std::string choice = std::filesystem::absolute(options_.log_directory) / ".kube-context";
-  const Status written = os::replace_file(
-      choice, json::serialize(json::object{{"current-context", access.context}}), os::Durable::kNo);
+  const Status written = os::replace_file(choice, json::serialize(config), os::Durable::kNo);
   if (!written.ok()) return written.error();
   return std::vector{fmt::format("KUBECONFIG={}:{}", choice, fmt::join(access.files, ":"))};
 }

@@ -164,7 +164,8 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object, Up
     made = co_await api.ask("PATCH", resource_named(object, name).append(kServerSideApply),
                             json::serialize(object));
   // Helm 3 must have installed such a release, and Helm 4 then goes on in the same way.
-  if (!made.ok() && made.error().code == ErrorCode::kInvalidArgument && !is_upgrading_)
+  if (!made.ok() && !is_upgrading_ &&
+      (made.error().code == ErrorCode::kInvalidArgument || made.error().code == ErrorCode::kPermissionDenied))
     applies_on_server_ = false;
   if (!is_applied || !applies_on_server_) made = co_await create_or_replace(api, object);
   if (!made.ok()) {
