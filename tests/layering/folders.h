@@ -243,6 +243,7 @@ inline const std::vector<Folder> kFolders = {
      {"controller/maelstrom",
       "controller/clients/program_client.h",
       "controller/env/pipes/pipes.h",
+      "nemesis/faults/remote_fault.h",
       "common",
       "os",
       "checkers",

@@ -217,7 +217,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "plan.yaml:5: unknown key 'shpae'; allowed: at, when, node, count, after, within, skip, "
                 "call, file, follows, peer, begins, unsynced, for, every, rolling, round, race, "
                 "fault, shape, target, "
-                "role, to, reject, files, "
+                "role, to, reject, hosts, files, "
                 "lasting, method, path, names, messages, silent, reply, chart, manifests, values, set, by, "
                 "ppm, period, delay, jitter, "
                 "share, rate, "

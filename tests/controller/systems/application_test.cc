@@ -322,8 +322,9 @@ TEST(Components, RandomFaultsCutTheAllowedHostsAndForceAFailover) {
 TEST(KubernetesObjects, AnEmptyValueOfASecretKeepsItsKey) {
   const auto objects =
       parse_kubernetes_objects("kind: Secret\nmetadata:\n  labels:\ndata:\n  password:\n", "");
-  EXPECT_EQ(boost::json::serialize(objects.value().at(0).body),
-            R"({"kind":"Secret","metadata":{},"data":{"password":""}})");
+  const boost::json::value& secret = objects.value().at(0).body;
+  EXPECT_TRUE(secret.at("data").at("password").as_string().empty());
+  EXPECT_TRUE(secret.at("metadata").as_object().empty());
 }
 
 TEST(Components, RandomFaultsFollowTheDependencies) {

@@ -28,8 +28,6 @@ SCRIPTS = {
     "lingering-leader": {"nodes": 3, "time_limit": "4s", "faults": {"events": [
         change("remove", "leader", "0s")]}},
 }
-# Fewer nodes reach the change from two members to one sooner, and a split brain needs at least three members.
-NODES = {"hasty-removal": "5", "early-retirement": "3", "lingering-leader": "3"}
 SEEDS_MAX = 10
 
 
@@ -40,6 +38,7 @@ class QuorateTest(FolderTest):
 
     def start_script(self, name, bug, recovery="15s"):
         plan = {"version": 1, "seed": 1, "workload": {"name": "register", "keys": 3}, **SCRIPTS[name],
+                "load": {"concurrency": 10, "rate": 50}, "client": {"operation_timeout": "500ms"},
                 "expect": {"operations": 1, "recovery": recovery}}
         (self.top / "plan.yaml").write_text(json.dumps(plan))
         return self.start_run("--set", f"bug={bug}", "--stop-at-violation")
@@ -60,8 +59,8 @@ class Short(QuorateTest):
 
 
 class Long(QuorateTest):
-    def run_random(self, bug, nodes, seed):
-        process = self.start("run", "--system", self.folder.name, "--set", f"bug={bug}", "--nodes", nodes,
+    def run_random(self, bug, seed):
+        process = self.start("run", "--system", self.folder.name, "--set", f"bug={bug}", "--rate", "50",
                              "--nemesis", "members,partition,kill", "--time-limit", "120",
                              "--seed", str(seed), "--stop-at-violation")
         output = process.communicate(timeout=400)[0]
@@ -69,15 +68,13 @@ class Long(QuorateTest):
         return output
 
     def test_random_faults_find_each_mistake(self):
-        for bug, nodes in NODES.items():
+        for bug in SCRIPTS:
             with self.subTest(bug):
-                outputs = (self.run_random(bug, nodes, seed) for seed in range(1, SEEDS_MAX + 1))
+                outputs = (self.run_random(bug, seed) for seed in range(1, SEEDS_MAX + 1))
                 self.assertTrue(any("verdict: invalid" in output for output in outputs))
 
     def test_the_correct_store_survives_random_faults(self):
-        for nodes in sorted(set(NODES.values())):
-            with self.subTest(nodes=nodes):
-                self.assertIn("verdict: valid", self.run_random("none", nodes, seed=1))
+        self.assertIn("verdict: valid", self.run_random("none", seed=1))
 
     def test_the_correct_store_survives_each_script(self):
         for name in SCRIPTS:

@@ -5,7 +5,6 @@
 #include "controller/env/k8s/copy/installer.h"
 #include "controller/env/k8s/objects/manifests.h"
 #include "controller/plan/listed_faults.h"
-#include "controller/plan/stand_ins.h"
 #include "nemesis/faults/remote_fault.h"
 #include "nemesis/faults/traits.h"
 #include "os/clocks.h"
@@ -54,7 +53,7 @@ CopyObjects::CopyObjects(const Settings& settings, const ClusterOptions& options
       supervises_(!keeps_process_one(options)),
       allowed_(releases.front().allowed) {
   for (std::string& host : allowed_) {
-    if (far_component(host) == kApiServer) host.replace(0, kApiServer.size(), kApiServerHost);
+    if (host.substr(0, host.find(':')) == kApiServer) host.replace(0, kApiServer.size(), kApiServerHost);
   }
   // The first release comes last, so that its objects replace those of the same name.
   for (auto release = releases.rbegin(); release != releases.rend(); ++release) {
