@@ -55,7 +55,7 @@ class Members(FolderTest):
             with self.subTest(commands):
                 self.describe_cluster(events(("add", "n4")), **commands)
                 self.assertIn(words, " ".join(self.finish(self.start_run(), 2).split()))
-        self.describe_cluster(events(("add", "n4")), remove="./absent")
+        self.describe_cluster(events(("add", "n4")), remove=["absent-program"])
         self.finish(self.start_run("--dry-run"), 254, "members.remove")
 
     def test_a_fault_that_wipes_a_node_is_refused_beside_it(self):
