@@ -6,6 +6,7 @@ options:
   snapshot_threshold: 8192
   trailing_logs: 10000
   unseal_pause: 4  # Seconds until a joining node that is still sealed gets the key again. See findings/vault-two-active-nodes.
+  node_id: [synced, unsynced]  # Vault does not sync the id that it draws. See findings/vault-lost-node-id.
   reconcile: 10s   # How often autopilot promotes new nodes.
 lists:
   joins: {each: 'retry_join { leader_api_addr = "http://{{host}}:8200" }', between: "\n"}
@@ -13,7 +14,7 @@ needs: {vault: micromamba install -c conda-forge vault, python3: apt-get install
 start_timeout: 120s
 node:
   files:
-    # Without a node_id, an empty node draws a new one. With its old one, it would read its own removal in the log, and seal itself.
+    # An empty node gets a new id, in the file node-id. With its old one, it would read its own removal in the log, and seal itself.
     "{{data}}/vault.hcl": |
       disable_mlock = true
       api_addr = "http://{{host}}:8200"
@@ -31,6 +32,8 @@ node:
         trailing_logs = {{trailing_logs}}
         {{joins}}
       }
+  before_first_start:
+    - {run: '[ {{node_id}} = unsynced ] || { tr -d "\n" < /proc/sys/kernel/random/uuid > node-id && sync node-id .; }'}
   # No check for a newer version, and no D-Bus daemon for a key ring.
   environment: {CHECKPOINT_DISABLE: "1", DBUS_SESSION_BUS_ADDRESS: /dev/null}
   processes:
