@@ -24,6 +24,7 @@ struct NamingText {
 
 std::vector<NamingText> naming_texts(Plan& plan) {
   std::vector<NamingText> texts;
+  texts.reserve(plan.standing_faults.size() + plan.fault_events.size());
   for (std::size_t i = 0; i < plan.standing_faults.size(); ++i)
     texts.push_back({fmt::format("faults.standing[{}].target", i), &plan.standing_faults[i].target, "one"});
   for (std::size_t i = 0; i < plan.fault_events.size(); ++i) {

@@ -56,7 +56,7 @@ Result<os::Fd> connect_to(const Address& address) {
   for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
     os::Fd link(socket(each->ai_family, each->ai_socktype | SOCK_CLOEXEC, each->ai_protocol));
     const timeval limit{kBackupWaitSeconds, 0};
-    if (setsockopt(link.get(), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) == 0 &&
+    if (link.open() && setsockopt(link.get(), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) == 0 &&
         setsockopt(link.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) == 0 &&
         connect(link.get(), each->ai_addr, each->ai_addrlen) == 0)
       return link;

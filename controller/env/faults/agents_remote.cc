@@ -38,6 +38,7 @@ Async<EnvironmentResult> Agents::apply_with_hosts(ApplyFault verb) {
   const MonotonicTime earliest = os::monotonic_now();
   // The hosts come first, because the partition may cut the way to a name server.
   std::vector<ApplyFault> parts;
+  parts.reserve(partition->hosts.size() + 1);
   for (const std::string& host : partition->hosts)
     parts.push_back(
         {id_of_cut(verb.fault, parts.size()), RemoteFault{partition->isolated, host, partition->reject}});

@@ -217,6 +217,7 @@ Status check_component(const std::string& name, const std::string& component, co
       (plan.system.roles.contains(component) || stand_ins_of(plan).contains(component)))
     return {};
   std::vector<std::string_view> names;
+  names.reserve(plan.system.roles.size());
   for (const auto& role : plan.system.roles) names.emplace_back(role.first);
   return invalid_argument(fmt::format("`{}` has `in: {}`, but the components that keep running are {}{}",
                                       name, terminal_text(component), fmt::join(names, ", "),
@@ -276,7 +277,8 @@ void move_compose_step_into_copy(SystemDescription& system, Application& applica
         "SERVICE, run: COMMAND}`");
     return;
   }
-  system.prepare.push_back({{"sh", "-ec", std::string(service[1].data())}, std::string(*service)});
+  const std::string command(service[1].data(), text.data() + text.size());
+  system.prepare.push_back({{"sh", "-ec", command}, std::string(*service)});
   system.commands->lines.erase("setup");
   application.notes.push_back(
       fmt::format("`setup` calls Docker Compose, which would act on your own deployment. So its command runs "

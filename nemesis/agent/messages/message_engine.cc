@@ -27,7 +27,9 @@ os::Fd begin_to_connect(const SocketAddress& server) {
               server.host.size());
   os::Fd connection(socket(is_ipv4 ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   // Ignored, like a failure to connect: then the first send fails, and the copy is not counted.
-  if (setsockopt(connection.get(), SOL_SOCKET, SO_MARK, &kCopyMark, sizeof kCopyMark) != 0) return {};
+  if (!connection.open() ||
+      setsockopt(connection.get(), SOL_SOCKET, SO_MARK, &kCopyMark, sizeof kCopyMark) != 0)
+    return {};
   static_cast<void>(is_ipv4
                         ? connect(connection.get(), reinterpret_cast<const sockaddr*>(&ipv4), sizeof ipv4)
                         : connect(connection.get(), reinterpret_cast<const sockaddr*>(&ipv6), sizeof ipv6));

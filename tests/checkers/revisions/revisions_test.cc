@@ -132,7 +132,7 @@ TEST(Revisions, ShowADeleteWithAWrongCountInEveryWitness) {
     for (const std::string later :
          {R"(1 watch ["",null,3] -> 3  1 poll null -> [null,[["a",null,3]]])", R"(1 get "a" -> [3,[]])",
           R"(1 delete "a" -> [3,0])", R"(1 transaction [[["a",2]],[],[]] -> [3,0,[]])"}) {
-      const Finding finding = check_revisions(R"(0 put ["a",1] -> 2 )" + miscounted + later);
+      const Finding finding = check_revisions(fmt::format(R"(0 put ["a",1] -> 2 {}{})", miscounted, later));
       EXPECT_EQ(finding.verdict, Verdict::kInvalid);
       for (const Witness& witness : finding.witnesses) {
         EXPECT_EQ(witness.anomaly, "wrong-reply") << witness.why;

@@ -22,6 +22,7 @@ namespace ordeal::env::k8s {
 
 Status PodCluster::follow_services(const Settings& settings) {
   std::vector<Pod> pods;
+  pods.reserve(members_.size());
   for (const Member& member : members_) pods.push_back(pod_of(member));
   const auto services = find_services(api_, pods);
   if (!services.ok()) return services.error();
