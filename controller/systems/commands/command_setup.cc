@@ -277,7 +277,7 @@ void move_compose_step_into_copy(SystemDescription& system, Application& applica
         "SERVICE, run: COMMAND}`");
     return;
   }
-  const std::string command(service[1].data(), text.data() + text.size());
+  const std::string command = text.substr(static_cast<std::size_t>(service[1].data() - text.data()));
   system.prepare.push_back({{"sh", "-ec", command}, std::string(*service)});
   system.commands->lines.erase("setup");
   application.notes.push_back(
