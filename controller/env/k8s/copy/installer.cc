@@ -159,7 +159,8 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object, Up
   // A chart may still have the version that Kubernetes 1.25 removed.
   if (kind == "PodDisruptionBudget") object.as_object()["apiVersion"] = "policy/v1";
   Result<std::string> made = std::string();
-  const bool is_applied = applies_on_server_ && !name.empty();
+  // Each object of a chart has an apiVersion. Those without one are Ordeal's own.
+  const bool is_applied = applies_on_server_ && !name.empty() && !text_at(object, "/apiVersion").empty();
   if (is_applied)
     made = co_await api.ask("PATCH", resource_named(object, name).append(kServerSideApply),
                             json::serialize(object));
