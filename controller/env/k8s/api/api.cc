@@ -24,7 +24,8 @@ std::size_t receive(char* bytes, std::size_t, std::size_t size, void* text) {
 
 const char* content_type_of(const Question& question) {
   if (question.method != "PATCH") return "Content-Type: application/json";
-  if (question.path.ends_with(kServerSideApply)) return "Content-Type: application/apply-patch+yaml";
+  if (question.path.find(kServerSideApply) != std::string::npos)
+    return "Content-Type: application/apply-patch+yaml";
   return question.body.starts_with('[') ? "Content-Type: application/json-patch+json"
                                         : "Content-Type: application/strategic-merge-patch+json";
 }

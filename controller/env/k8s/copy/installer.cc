@@ -161,14 +161,18 @@ Async<Result<std::string>> Installer::put(ApiWaiter& api, json::value object, Up
   Result<std::string> made = std::string();
   // Each object of a chart has an apiVersion. Those without one are Ordeal's own.
   const bool is_applied = applies_on_server_ && !name.empty() && !text_at(object, "/apiVersion").empty();
-  if (is_applied)
-    made = co_await api.ask("PATCH", resource_named(object, name).append(kServerSideApply),
-                            json::serialize(object));
+  if (is_applied) {
+    // An apply would keep what Ordeal has put into the pods since. So an upgrade only tries it, and replaces.
+    const std::string resource = fmt::format("{}{}{}", resource_named(object, name), kServerSideApply,
+                                             is_upgrading_ ? "&dryRun=All" : "");
+    made = co_await api.ask("PATCH", resource, json::serialize(object));
+  }
   // Helm 3 must have installed such a release, and Helm 4 then goes on in the same way.
   if (!made.ok() && !is_upgrading_ &&
       (made.error().code == ErrorCode::kInvalidArgument || made.error().code == ErrorCode::kPermissionDenied))
     applies_on_server_ = false;
-  if (!is_applied || !applies_on_server_) made = co_await create_or_replace(api, object);
+  if (!is_applied || !applies_on_server_ || (is_upgrading_ && made.ok()))
+    made = co_await create_or_replace(api, object);
   if (!made.ok()) {
     steps.was_rejected = made.error().code == ErrorCode::kInvalidArgument;
     co_return invalid_argument(fmt::format("cannot apply the {} {}: {}", kind, terminal_text(name),
