@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/run/commands/command_terms.h"
+#include "controller/run/commands/same_error.h"
 #include "controller/run/examiner/backlog.h"
 
 #include <fmt/format.h>
@@ -10,6 +11,8 @@ namespace ordeal {
 namespace {
 
 constexpr Duration kSetUpRest = milliseconds(500);
+/// Fewer denied writes in a row may have begun before `setup` had saved its token.
+constexpr int kDenialsMin = 3;
 
 }  // namespace
 
@@ -73,8 +76,24 @@ void CommandWatch::set_up(Now now, RunOutput& output) {
   own_.send({make_op({}, kSetUpAgain, {}), setups_.next(), Purpose::kProbe, timeout}, now, output);
 }
 
+void CommandWatch::follow_denials(const Op& completion) {
+  const int status = status_in_error(completion.error).value_or(0);
+  if (status == 401 || status == 403) ++denials_;
+  if (completion.type == OpType::kOk) denials_ = 0;
+}
+
+/// A login may expire, or fail in a pipe that ends with 0. The system's time to recover goes on meanwhile, so
+/// denials that no login cures are still an outage.
+void CommandWatch::renew_login(MonotonicTime now) {
+  if (denials_ < kDenialsMin || !has_setup_ || !is_set_up() || now < setup_ended_ + kSetUpRest) return;
+  setup_timed_from_ = now;
+  setups_.repeat(one_node_is_enough());
+}
+
 void CommandWatch::take_setup(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output) {
   is_setting_up_ = false;
+  setup_ended_ = now;
+  denials_ = 0;
   has_setup_ = reply.completion.error != "unsupported";
   const bool succeeded = !has_setup_ || reply.completion.type == OpType::kOk;
   const std::string error = terminal_text(reply.completion.error, 500);
@@ -150,6 +169,7 @@ void CommandWatch::watch(Now now, bool no_fault, RunOutput& output) {
   if (has_healed) begin_recovery(now.monotonic);
   if (is_fault_active_) progress_ = Progress::kOpen;
   take_replies(now.monotonic, output);
+  renew_login(now.monotonic);
   set_up(now, output);
   run_due(now, output);
 }

@@ -1,8 +1,8 @@
 #pragma once
-// The examiner's part for a system with `commands`. It repeats `setup` after each heal. Its kinds then
-// wait for the marks of the writes (mark_counts.cc) or for a test that passes (test_runs.cc), or play races
-// (race_rounds.h). Their requests have clients of their own, because an answer does not show that a node
-// serves.
+// The examiner's part for a system with `commands`. It repeats `setup` after each heal, and when the writes
+// are denied. Its kinds then wait for the marks of the writes (mark_counts.cc) or for a test that passes
+// (test_runs.cc), or play races (race_rounds.h). Their requests have clients of their own, because an answer
+// does not show that a node serves.
 
 #include "controller/run/examiner/cold_reads.h"
 #include "controller/run/examiner/roll_call.h"
@@ -78,6 +78,8 @@ class CommandWatch : protected ExaminerPart {
   /// Records a call of `setup` or `read`. It is overdue if the command has not recovered in time.
   void record_call(const char* command, const ExaminerClients::Request& request, std::string error,
                    bool is_overdue, MonotonicTime now, RunOutput& output);
+  /// Counts the writes in a row that lack a login. Call it with each write that has ended.
+  void follow_denials(const Op& completion);
   void give_up(std::string_view code, std::string text);
   /// Ends the wait after a heal. With `has_waited`, the time until now counts as recovery.
   void settle(bool has_waited, MonotonicTime now, RunOutput& output);
@@ -95,6 +97,7 @@ class CommandWatch : protected ExaminerPart {
   void take_setup(const ExaminerClients::Reply& reply, MonotonicTime now, RunOutput& output);
   void follow_control(const ControlPlan& control, MonotonicTime now);
   void set_up(Now now, RunOutput& output);
+  void renew_login(MonotonicTime now);
 
   ExaminerClients own_;
   std::size_t turn_ = 0;
@@ -106,7 +109,9 @@ class CommandWatch : protected ExaminerPart {
   RollCall setups_{nodes_};
   bool is_setting_up_ = false;
   MonotonicTime next_setup_;
+  MonotonicTime setup_ended_;
   MonotonicTime setup_timed_from_;
+  int denials_ = 0;  ///< This many writes in a row have been denied since the latest `setup`.
   std::optional<MonotonicTime> load_start_;
   std::size_t next_heal_ = 0;             ///< This indexes the heals of a control.
   std::optional<Duration> setup_length_;  ///< `setup` took this long in the baseline.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace ordeal {
@@ -26,6 +27,17 @@ std::string error_pattern(std::string_view error) {
       pattern.append(words[i]).append(" ");
   }
   return pattern;
+}
+
+std::optional<int> status_in_error(std::string_view error) {
+  const std::string pattern = error_pattern(error);
+  std::optional<int> status;
+  std::string_view previous;
+  for (const std::string_view word : split_at(pattern, " ")) {
+    const int number = to_number<int>(word).value_or(0);
+    if (std::exchange(previous, word) != "port" && number >= 400 && number < 600) status = number;
+  }
+  return status;
 }
 
 bool has_error_text(std::string_view error) {

@@ -30,7 +30,8 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kPlain, "plain", "valid", false},
     ShopTruth{Trait::kQuota, "quota", "vacuous without-faults"},
     ShopTruth{Trait::kLoginQuota, "login quota", "vacuous without-faults"},
-    ShopTruth{Trait::kExpiringLogin, "expiring login", "vacuous without-faults"},
+    ShopTruth{Trait::kExpiringLogin, "expiring login", "valid", false},
+    ShopTruth{Trait::kLoginHidesFailure, "a login hides its failure", "valid", false},
     ShopTruth{Trait::kFirstPage, "first page", "vacuous without-faults"},
     ShopTruth{Trait::kRandomPage, "random page", "vacuous without-faults"},
     ShopTruth{Trait::kCappedTable, "capped table", "valid"},
@@ -51,6 +52,7 @@ constexpr std::array kShopTruths = {
     ShopTruth{Trait::kLoginsStayDown, "logins stay down", "invalid setup-not-recovered"},
     ShopTruth{Trait::kReadsStayDownAtOne, "reads stay down at one", "invalid read-not-recovered"},
     ShopTruth{Trait::kLoginsStayDownAtOne, "logins stay down at one", "invalid setup-not-recovered"},
+    ShopTruth{Trait::kForgetsUsers, "forgets its users", "invalid recovery-too-long"},
     ShopTruth{Trait::kWorkerStops, "worker stops", "invalid work-not-recovered"},
     ShopTruth{Trait::kStaysDown, "stays down", "invalid recovery-too-long"},
     ShopTruth{Trait::kGivesUp, "gives up", "invalid work-not-recovered"},
@@ -225,6 +227,8 @@ TEST(Evidence, ErrorsDifferByTheirStatusButNotByTheirAddressOrDuration) {
                             "no reply from 10.0.0.2 port 80 after 7 ms"));
   EXPECT_FALSE(is_same_error("the URL returned error: 429", "the URL returned error: 500"));
   EXPECT_FALSE(is_same_error("exited with code 7", "exited with code 22"));
+  EXPECT_EQ(status_in_error("ended with exit code 22: the URL returned error: 403"), 403);
+  EXPECT_EQ(status_in_error("no reply from 10.0.0.1 port 443 after 401 ms"), std::nullopt);
   EXPECT_FALSE(has_error_text("ended with exit code 22"));
   EXPECT_TRUE(has_error_text("ended with exit code 22: the URL returned error: 429"));
 }

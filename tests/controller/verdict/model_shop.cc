@@ -113,6 +113,10 @@ ModelAnswer ModelShop::answer(const ModelRequest& request, NodeId asked, Duratio
     if (reads) return count(detail_number(request.value, "last"), asked);
     return {.line = {{"type", "ok"}, {"value", Value::Map{{"read_error", refusal.line.at("error")}}}}};
   }
+  if (request.f == kSetUpAgain && has(Trait::kLoginHidesFailure)) {
+    has_token_ = serves;
+    return shop_reply("");
+  }
   if (request.f == kSetUpAgain) return serves ? log_in(now) : refusal;
   const std::int64_t number = write_number(make_op({}, request.f, {}, request.value));
   if (has(Trait::kErrorIn200) && runs(asked, now) && !serves) {
@@ -139,6 +143,7 @@ ModelAnswer ModelShop::write(std::int64_t number, Duration now) {
   if (suffers(Trait::kLeaksPool)) return {ModelAnswer::Kind::kSilence};
   if (has(Trait::kQuota) && writes_ > scenario_.capacity) return shop_refusal(429, now);
   if (has(Trait::kExpiringLogin) && now > logged_in_ + scenario_.period) return shop_refusal(401, now);
+  if (!has_token_ || suffers(Trait::kForgetsUsers)) return shop_refusal(403, now);
   if (has(Trait::kStaysDown) && (is_shaken_ || writes_ % 7 == 0)) return shop_refusal(500, now);
   if (suffers(Trait::kWarmsUp) && now < down_until_[kDatabase] + scenario_.period && writes_ % 4 < 2)
     return shop_refusal(503, now);

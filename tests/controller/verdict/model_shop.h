@@ -18,9 +18,10 @@ namespace ordeal::testing {
 enum class Trait : std::uint8_t {
   // Of correct shops.
   kPlain,
-  kQuota,          ///< on writes
-  kLoginQuota,     ///< on calls of `setup`
-  kExpiringLogin,  ///< some time after the latest `setup`
+  kQuota,              ///< on writes
+  kLoginQuota,         ///< on calls of `setup`
+  kExpiringLogin,      ///< some time after the latest `setup`
+  kLoginHidesFailure,  ///< `setup` succeeds without a token while the database is away
   kFirstPage,
   kRandomPage,  ///< in the order of random ids
   kCappedTable,
@@ -44,6 +45,7 @@ enum class Trait : std::uint8_t {
   kLoginsStayDown,
   kReadsStayDownAtOne,  ///< web server
   kLoginsStayDownAtOne,
+  kForgetsUsers,  ///< each login succeeds, and each write is denied
   kWorkerStops,
   kStaysDown,    ///< with an error that it also gives now and then without faults
   kGivesUp,      ///< the worker, after 10 s without a database
@@ -122,6 +124,7 @@ class ModelShop final : public ModelSystem {
   std::int64_t error_replies_ = 0;
   std::int64_t logins_ = 0;
   Duration logged_in_;
+  bool has_token_ = true;
   Duration polled_;
   // The worker.
   bool has_stopped_ = false;
