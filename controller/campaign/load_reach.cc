@@ -1,11 +1,14 @@
 #include "controller/campaign/load_reach.h"
 
+#include "checkers/detail_members.h"
+#include "controller/clients/program_client.h"
 #include "controller/env/application/other_entries.h"
 #include "controller/env/application/outside_hosts.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/stand_ins.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/run/parts.h"
+#include "controller/systems/http/http_settings.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,6 +16,14 @@
 #include <algorithm>
 
 namespace ordeal::campaign {
+namespace {
+
+constexpr const char* kRedirectAdvice =
+    "Each answer was a redirect, which Ordeal does not follow. In system.yaml, set the options `path`, "
+    "`port` "
+    "and `https` to where it leads, or name the component behind it as `entry`";
+
+}  // namespace
 
 std::set<std::string> LoadReach::entry() const {
   const std::vector<NodeId> asked = entry_nodes(options_.plan);
@@ -33,6 +44,16 @@ void LoadReach::look_before_load(env::Cluster& cluster) {
   try_other_entries(cluster, {});
 }
 
+void LoadReach::follow(std::span<const Op> events) {
+  for (const Op& event : events) {
+    const auto calls = event.extra.find(kCallsMember);
+    if (event.f != http_system::kGetNode || event.type != OpType::kOk || calls == event.extra.end()) continue;
+    // The reply begins with its status.
+    only_redirects_ = only_redirects_.value_or(true) &&
+                      detail_text(calls->second.as_list()->back(), "reply").starts_with('3');
+  }
+}
+
 void LoadReach::look_after_load(env::Cluster& cluster, RunSummary& summary) {
   const env::Application* application = options_.system->application();
   if (application == nullptr) return;
@@ -49,11 +70,12 @@ void LoadReach::look_after_load(env::Cluster& cluster, RunSummary& summary) {
   // One may have been still starting.
   try_other_entries(cluster, summary.application.connections);
   // An entry that stores the writes itself is the right one.
-  if (better_ && !application->is_entry_confirmed && !counts_marks(options_.plan))
+  const bool is_turned_away = only_redirects_ == true && options_.plan.system.roles.size() > asked.size();
+  if ((better_ || is_turned_away) && !application->is_entry_confirmed && !counts_marks(options_.plan))
     summary.unchecked.push_back(
         {"wrong-entry",
          fmt::format("the load reached only {}. {}. If the entry is right, add `entry_confirmed: true`",
-                     fmt::join(asked, ", "), advice())});
+                     fmt::join(asked, ", "), better_ ? advice() : kRedirectAdvice)});
 }
 
 std::string LoadReach::advice() const {

@@ -9,6 +9,7 @@
 
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,8 @@ class LoadReach {
 
   /// Tries the other entries while no fault has harmed them.
   void look_before_load(env::Cluster& cluster);
+  /// Takes events of the history that still have their calls.
+  void follow(std::span<const Op> events);
   /// Adds to the summary what the run proves less for. Requires: the cluster is still up.
   void look_after_load(env::Cluster& cluster, RunSummary& summary);
 
@@ -34,6 +37,8 @@ class LoadReach {
 
   const CampaignOptions& options_;
   std::optional<env::Entry> better_;
+  /// Whether each answer to the HTTP check was a redirect. It is unset until one has come.
+  std::optional<bool> only_redirects_;
 };
 
 }  // namespace ordeal::campaign

@@ -351,6 +351,7 @@ class Campaign {
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> events) {
       if (options_.before_events) options_.before_events(events.back().time);
+      reach_.follow(events);
       const std::vector<Op> operations = requests_.take(events);
       if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
       secrets_.can_mask() ? recorder_->append(masks_.mask(operations, secrets_))
