@@ -48,5 +48,6 @@ ordeal_library(command_client
           commands/found_marks.cc commands/race_commands.cc commands/row_changes.cc commands/row_values.cc commands/sql.cc commands/sql_reader.cc commands/tables.cc
           commands/place_names.cc commands/stated_places.cc commands/survey.cc
           commands/mongo_reader.cc commands/mysql_reader.cc commands/postgres_reader.cc commands/redis_reader.cc commands/sqlite_reader.cc
+          commands/volume_reader.cc
   DEPS ordeal::systems
   PRIVATE_DEPS ordeal::formats ordeal::guesses ordeal::supervisor_assertion Boost::json)

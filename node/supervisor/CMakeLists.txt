@@ -12,8 +12,8 @@ ordeal_library(supervisor_assertion
 
 # A library of its own, because task.cc holds all of Boost.JSON, which other programs have as a shared one.
 ordeal_library(supervisor_task
-  HEADERS assertion_relay.h command.h container.h orders.h run_task.h snapshot.h spawn.h task.h
-  SOURCES assertion_relay.cc command.cc container.cc run_task.cc snapshot.cc spawn.cc task.cc orders.cc
+  HEADERS assertion_relay.h command.h container.h orders.h run_task.h snapshot.h spawn.h stored_files.h task.h
+  SOURCES assertion_relay.cc command.cc container.cc run_task.cc snapshot.cc spawn.cc stored_files.cc task.cc orders.cc
   DEPS ordeal::supervisor
   PRIVATE_DEPS Boost::headers ordeal::os_file_calls ordeal::supervisor_assertion)
 set_source_files_properties(task.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

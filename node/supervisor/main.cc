@@ -7,6 +7,7 @@
 #include "node/supervisor/pid_note.h"
 #include "node/supervisor/run_task.h"
 #include "node/supervisor/snapshot.h"
+#include "node/supervisor/stored_files.h"
 #include "node/supervisor/supervise.h"
 #include "os/file_call_filter.h"
 #include "os/node_data.h"
@@ -17,6 +18,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
+#include <iostream>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -33,6 +35,7 @@ constexpr const char* kUsage =
     "With --pre-stop PID-FILE COMMAND..., run a container's preStop command, which may end its program.\n"
     "With --command SECONDS COMMAND..., run a command until its time or this program's input ends.\n"
     "With only --snapshot FILE, print a copy of a database of SQLite that may be in use.\n"
+    "With --list sqlite, --list volumes or --list marked FOLDER MARK, print such files of this container.\n"
     "With only --read-entrypoints, print the command of each container that starts in this pod.\n";
 
 int refuse(const std::string& why, const char* usage = "") {
@@ -79,9 +82,26 @@ int supervise_container(const std::string& pid_file, const std::vector<std::stri
       "");
 }
 
+int list_files(const std::vector<std::string>& words) {
+  const std::vector<ordeal::supervisor::Mount> mounts = ordeal::supervisor::container_mounts();
+  std::string problem;
+  if (words.size() == 1 && words[0] == "sqlite") {
+    print_sqlite_files(mounts, std::cout);
+  } else if (words.size() == 1 && words[0] == "volumes") {
+    print_volumes(mounts, std::cout);
+  } else if (words.size() == 3 && words[0] == "marked") {
+    problem = print_marked_files(mounts, {words[1], words[2]}, std::cout);
+  } else {
+    return refuse("--list takes sqlite, volumes, or marked FOLDER MARK", kUsage);
+  }
+  if (!std::cout.flush()) problem = "cannot print the list";
+  return problem.empty() ? 0 : refuse(problem);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 1 && std::string(argv[1]) == "--list") return list_files({argv + 2, argv + argc});
   if (argc > 2 && std::string(argv[1]) == "--container")
     return supervise_container(argv[2], {argv + 3, argv + argc});
   if (argc > 3 && std::string(argv[1]) == "--pre-stop") {

@@ -35,6 +35,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
                     with sqlite3.connect(os.environ["ROWS"]) as rows:
                         rows.execute("create table if not exists orders (body text)")
                         rows.execute("insert into orders values (?)", [body.decode()])
+                if body and "FILES" in os.environ:
+                    with open(f"{os.environ['FILES']}/{time.time_ns()}", "wb") as file:
+                        file.write(body)
                 text = "ok" if body else str(inbox)
         except OSError:
             status = 502
@@ -118,6 +121,23 @@ class Long(Project):
         self.assertIn("add `entry_confirmed: true`", self.run_shop(2, BRIEF))
         self.edit(self.system, "entry: [page]", "entry: [page]\nentry_confirmed: true")
         self.assertIn("write `entry: [web]`", self.run_shop(0, BRIEF))
+
+    def test_entry_that_only_redirects_is_vacuous(self):
+        self.init({"front": server(["8080:8080"], STATUS=308), "rows": script("sleep 999")})
+        self.assertIn("Each answer was a redirect", self.run_shop(2, BRIEF))
+        self.system.write_text(self.system.read_text() + "entry_confirmed: true\n")
+        self.run_shop(0, BRIEF)
+
+    def test_files_that_a_kill_takes_are_missing_also_without_a_shell(self):
+        web = server(["8080:8080"], ROWS="/data/orders.db", FILES="/uploads")
+        del web["image"]
+        web |= {"build": {"dockerfile_inline": "FROM shop.local/shop:1\nUSER 0\nRUN rm /bin/sh"},
+                "tmpfs": ["/uploads"]}
+        self.init({"web": web}, "commands:\n  write: curl -fsS $URL -d $MARK\n")
+        said = self.run_shop(1, BRIEF.replace("2s", "4s").replace("5}", "5, recovery: 4s}")
+                             + "faults: {events: [{at: 2s, for: 1s, fault: kill, target: web}]}\n")
+        self.assertIn("each write leaves 1 in orders, 1 in web/uploads", said)
+        self.assertIn("Half-done write", said)
 
     def test_blind_retries_are_shown_to_send_twice(self):
         self.init_mailer("always")

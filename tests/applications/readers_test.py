@@ -67,6 +67,20 @@ class Store(unittest.TestCase):
     def values(self, place):
         return {column: runs[0][2] for column, runs in self.answer["values"][place].items()}
 
+    def check_own_parents(self, execute):
+        """Each write has a job of its own, and both have the same user."""
+        execute(f"""create table jobs (id int primary key, state text, finished_at text);
+            create table people (id int primary key, posts int);
+            create table payloads (job int, person int, body text,
+                foreign key (job) references jobs (id), foreign key (person) references people (id));
+            insert into jobs values (1, 'done', '2027-01-01'), (2, 'open', null), (3, 'old', null);
+            insert into people values (1, 2);
+            insert into payloads values (1, 1, '{MARK}'), (2, 1, '{OTHER}');""")
+        self.assertNotIn("jobs", self.count())
+        self.assertEqual(self.values("payloads"), {"job": "not null", "person": "not null", "body": "$MARK",
+                                                   "job.state": "done", "job.finished_at": "not null"})
+        self.assertEqual(self.answer["values"]["payloads"]["job.finished_at"], [[1, 1, "not null"]])
+
 
 class Postgres(Store):
     image = ["shop.local/postgres:15", "postgres"]
@@ -118,9 +132,28 @@ class Postgres(Store):
         self.serve(f"--volume={folder}/postgres:{folder}/.postgres-wrapped")
         self.inside(self.psql, f"create table notes as select '{MARK}' a")
         self.assertEqual(self.count(), {"notes": 1})
+        self.check_own_parents(lambda sql: self.inside(self.psql, sql))
 
 
 class Sqlite(Store):
+    def serve_volume(self):
+        self.start("true", "--tmpfs=/uploads:mode=1777", "shop.local/shop:1", "sleep", "999")
+
+    def test_the_state_of_a_write_may_be_in_a_parent(self):
+        self.serve_volume()
+        program = "import sqlite3, sys; sqlite3.connect('/data/app.db').executescript(sys.stdin.read())"
+        self.check_own_parents(lambda sql: self.inside(f'python3 -c "{program}"', sql))
+
+    def test_a_volume_is_a_store_only_if_a_file_has_a_mark(self):
+        self.serve_volume()
+        self.assertEqual((self.count(), self.answer["silent"]), ({}, ["db"]))
+        self.inside(f"echo {MARK} > /uploads/17; touch /uploads/{MARK}.png")
+        self.assertEqual((self.count(), self.answer["silent"]), ({"db/uploads": 2}, []))
+        self.assertEqual(self.values("db/uploads"), {"file": "not null", "empty": "false | true"})
+        self.inside("rm /uploads/*")
+        self.assertEqual(self.count(places=["db/uploads"], all_tables=False), {})
+        self.assertIn("db/uploads", self.answer["places"])
+
     def test_a_file_that_keeps_changing_and_a_backup_that_comes_later(self):
         program = f"""if True:
             import sqlite3, time
@@ -169,6 +202,7 @@ class MariaDb(Store):
         self.assertEqual(self.count(), dict.fromkeys(ones, 1))
         self.assertEqual(self.values("plain"), {"id": "not null", "a": "$MARK", "s": "paid", "b": "1"})
         self.assertEqual(self.values("u16"), {"a": "$MARK"})
+        self.check_own_parents(lambda sql: self.inside(self.client_program, sql))
 
     def start_secondary(self, password):
         """As in Bitnami's charts, only one variable has a password."""

@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/env/addresses.h"
+#include "controller/env/application/application.h"
 #include "controller/systems/commands/component_command.h"
 #include "os/clocks.h"
 
@@ -72,6 +73,14 @@ Result<std::string> ContainerShell::run(const Container& container, std::string_
                                         const std::vector<std::string>& arguments,
                                         const std::string& input) const {
   return run_here(script_words(container.exec, script, arguments), input);
+}
+
+Result<std::string> ContainerShell::ask_supervisor(const Container& container,
+                                                   const std::vector<std::string>& arguments) const {
+  std::vector<std::string> command = container.exec;
+  command.emplace_back(env::kSupervisorInCopy);
+  command.insert(command.end(), arguments.begin(), arguments.end());
+  return run_here(std::move(command), "");
 }
 
 Result<std::string> ContainerShell::supervise(const Container& container, std::vector<std::string> command,

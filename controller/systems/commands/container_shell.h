@@ -41,6 +41,9 @@ class ContainerShell {
   /// For a client that is slow to start.
   [[nodiscard]] Result<std::unique_ptr<env::LineProgram>> start(
       const Container& container, std::string_view script, const std::vector<std::string>& arguments) const;
+  /// Runs Ordeal's supervisor in the container, which needs no shell. Gives its standard output.
+  [[nodiscard]] Result<std::string> ask_supervisor(const Container& container,
+                                                   const std::vector<std::string>& arguments) const;
   /// On the controller's machine.
   [[nodiscard]] Result<std::string> run_here(std::vector<std::string> command,
                                              const std::string& input) const;

@@ -60,8 +60,13 @@ std::vector<std::string> Databases::describe() const {
   for (const auto& [name, why] : survey_.unread)
     sentences.insert(fmt::format("{} is not read: {}", terminal_text(name), why));
   std::set<std::string> ignored;
+  std::set<std::string> volumes;
   for (const auto& [database, tables, is_required, is_scanned] : survey_.sources) {
     const Reader::Traits& traits = database.reader->traits();
+    if (traits.reads_volumes) {
+      if (!tables.empty()) volumes.insert(terminal_text(full_name(database)));
+      continue;
+    }
     const auto count = std::ranges::count_if(tables, [](const Table& each) { return !each.place.empty(); });
     if (!tables.empty() || !traits.has_schema)
       sentences.insert(fmt::format("Ordeal looks for marks in {}{} ({})",
@@ -71,6 +76,8 @@ std::vector<std::string> Databases::describe() const {
       if (table.place.empty()) ignored.insert(terminal_text(table.name));
     }
   }
+  if (!volumes.empty())
+    sentences.insert(fmt::format("Ordeal looks for marks in the files of {}", fmt::join(volumes, ", ")));
   if (!ignored.empty()) sentences.insert(fmt::format("`ignore` leaves out {}", fmt::join(ignored, ", ")));
   return {sentences.begin(), sentences.end()};
 }
@@ -81,7 +88,7 @@ Status Databases::check_statements(const Settings& settings) const {
 
 Status Databases::list_again(Source& source, const Settings& settings) {
   Reader& reader = *source.database.reader;
-  if (reader.traits().kind != kLenientPlace) return {};
+  if (reader.traits().kind != kLenientPlace || reader.traits().has_schema) return {};
   Result<std::vector<Table>> now = reader.list_tables(source.database);
   if (!now.ok()) return now.error();
   keep_findings(std::exchange(source.tables, *std::move(now)), source.tables);
@@ -117,7 +124,8 @@ void Databases::list_unread(const Settings& settings, const Unread& failed, Foun
     if (may_hold_data(settings, container)) silent.insert(container.component);
   }
   for (const Source& source : survey_.sources) {
-    silent.erase(source.database.container.component);
+    if (!source.traits().reads_volumes || found.has_marks(full_name(source.database)))
+      silent.erase(source.database.container.component);
     for (const Table& table : source.tables) {
       if (!table.hidden.empty() && !table.place.empty()) all["the table " + table.place] = table.hidden;
     }
@@ -214,8 +222,10 @@ Result<Dump> Databases::dump(const Settings& settings, MonotonicTime deadline) {
   shell_.set_deadline(deadline);
   if (Status status = surveyed_ == settings.containers ? Status() : survey(settings, deadline); !status.ok())
     return status.error();
-  Dump dump{{}, survey_.unread, !survey_.sources.empty()};
+  Dump dump{{}, survey_.unread};
   for (Source& source : survey_.sources) {
+    if (source.traits().reads_volumes) continue;
+    dump.has_database = true;
     const Status status = dump_source(source, settings, dump);
     if (status.ok()) continue;
     // Rows that are compared must be in each dump, or they would seem to have come or gone.

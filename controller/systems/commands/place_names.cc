@@ -31,6 +31,7 @@ std::string full_name(const Database& database) {
 }
 
 std::string full_name(const Database& database, const Table& table) {
+  if (database.reader->traits().reads_volumes) return full_name(database);
   if (database.name.empty())
     return fmt::format("{}/{}{}{}", full_name(database), table.schema, table.schema.empty() ? "" : ".",
                        table.name);
@@ -52,7 +53,7 @@ void PlaceNames::assign(const Settings& settings, std::vector<Source>& sources) 
   for (const bool has_schema : {true, false}) {
     const std::vector<std::pair<Table*, std::string>> tables = named_tables(sources, has_schema);
     for (const auto& [table, full] : tables) {
-      // A pattern of keys has no schema, and is always known by its full name.
+      // A volume or a pattern of keys has no schema, and is always known by its full name.
       if (!table->schema.empty()) claims[terminal_text(table->name)].insert(full);
     }
     for (const auto& [table, full] : tables) {

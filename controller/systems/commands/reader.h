@@ -13,10 +13,10 @@ class Reader;
 struct Database {
   Container container;
   Reader* reader = nullptr;
-  std::string name = {};  ///< of a database of PostgreSQL, or the path of a file. Empty: all of the server
+  std::string name = {};      ///< of a database of PostgreSQL, or a path. Empty: all of the server
   std::string endpoint = {};  ///< a port, or the path of a socket. Empty: the client's default
   std::string login = {};     ///< which of the usual ones works
-  // Of a file.
+  // Of a file or a volume.
   std::string inode = {};
   std::uint64_t bytes = 0;
 
@@ -35,6 +35,8 @@ class Reader {
     std::set<std::string> processes = {};
     bool has_schema = true;  ///< false: a table exists only while it has rows
     std::string kind = {};   ///< of its places, as in command_terms.h
+    /// Its stores are folders. Most hold no writes, and any may hold a database that no reader knows.
+    bool reads_volumes = false;
   };
 
   /// The shell must outlive this.
@@ -69,12 +71,13 @@ class Reader {
 [[nodiscard]] std::unique_ptr<Reader> make_sqlite_reader(const ContainerShell& shell);
 [[nodiscard]] std::unique_ptr<Reader> make_redis_reader(const ContainerShell& shell);
 [[nodiscard]] std::unique_ptr<Reader> make_mongo_reader(const ContainerShell& shell);
+[[nodiscard]] std::unique_ptr<Reader> make_volume_reader(const ContainerShell& shell);
 
 /// In the order in which they look at a container.
 [[nodiscard]] inline std::vector<std::unique_ptr<Reader>> make_readers(const ContainerShell& shell) {
   std::vector<std::unique_ptr<Reader>> readers;
-  for (const auto make :
-       {make_postgres_reader, make_mysql_reader, make_sqlite_reader, make_redis_reader, make_mongo_reader})
+  for (const auto make : {make_postgres_reader, make_mysql_reader, make_sqlite_reader, make_redis_reader,
+                          make_mongo_reader, make_volume_reader})
     readers.push_back(make(shell));
   return readers;
 }

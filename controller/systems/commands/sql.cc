@@ -227,6 +227,11 @@ MarkedRows marked_rows(const Dialect& dialect, const std::vector<Table>& tables,
   return rows;
 }
 
+/// The planner cannot tell how many rows have marks, and a nested loop over a large table takes minutes.
+std::string without_nested_loops(Engine engine) {
+  return engine == Engine::kPostgres ? "SET enable_nestloop = off; " : "";
+}
+
 std::string dump_query(Engine engine, const Table& table, std::size_t index) {
   const Dialect& dialect = dialect_of(engine);
   Select select{{std::to_string(index), "''", "''", "''", "''"},
@@ -295,9 +300,21 @@ std::string scan_query(Engine engine, const std::vector<Table>& tables, std::siz
       rows.rest};
   for (const Column& column : table.columns)
     select.fields.push_back(value_expression(engine, column, kScannedValueMax));
-  // The planner cannot tell how many rows have marks, and a nested loop over a large table takes minutes.
-  return (engine == Engine::kPostgres ? "SET enable_nestloop = off; " : "") +
-         print(dialect, std::move(select));
+  return without_nested_loops(engine) + print(dialect, std::move(select));
+}
+
+std::string parents_query(Engine engine, const std::vector<Table>& tables, std::size_t index,
+                          const ForeignKey& key, const Scan& scan) {
+  const Dialect& dialect = dialect_of(engine);
+  const Table& parent = tables.at(key.parent);
+  const auto& [from, to] = key.columns.front();
+  Select select{{},
+                fmt::format("FROM {} t WHERE t.{} IN (SELECT t.{} {})", table_name(dialect, parent),
+                            quoted_name(dialect, to), quoted_name(dialect, from),
+                            marked_rows(dialect, tables, {index}, scan).rest)};
+  for (const Column& column : parent.columns)
+    select.fields.push_back(value_expression(engine, column, kScannedValueMax));
+  return without_nested_loops(engine) + print(dialect, std::move(select));
 }
 
 std::string newer_rows_query(Engine engine, const Table& table, std::int64_t key) {

@@ -22,6 +22,10 @@ enum ScanField : std::uint8_t { kTableIndex, kKey, kOwnText, kParentsText, kAnce
 /// findings go. For a dump, all rows.
 [[nodiscard]] std::string scan_query(Engine engine, const std::vector<Table>& tables, std::size_t index,
                                      const Scan& scan);
+/// The rows to which this key of the table leads from those of scan_query. Each has only its columns, in the
+/// same form. Requires: the key has one column.
+[[nodiscard]] std::string parents_query(Engine engine, const std::vector<Table>& tables, std::size_t index,
+                                        const ForeignKey& key, const Scan& scan);
 /// One row with the number of rows from this key on. Requires: table.key().
 [[nodiscard]] std::string newer_rows_query(Engine engine, const Table& table, std::int64_t key);
 

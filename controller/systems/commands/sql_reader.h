@@ -4,6 +4,8 @@
 #include "controller/systems/commands/reader.h"
 #include "controller/systems/commands/sql.h"
 
+#include <span>
+
 namespace ordeal::commands {
 
 class SqlReader : public Reader {
@@ -21,6 +23,10 @@ class SqlReader : public Reader {
 
  private:
   [[nodiscard]] Status find_floor(const Database& database, Table& table, const std::vector<Fields>& rows);
+  /// A write may keep its state in a parent row without a mark. This adds the columns of such a row to the
+  /// rows of one table, under names such as `run_id.finished_at`.
+  [[nodiscard]] Status add_own_parents(const Database& database, const std::vector<Table>& tables,
+                                       const Scan& scan, std::span<Row> rows);
 
   Engine engine_;
 };

@@ -1,6 +1,5 @@
 // Reads a file of SQLite from a copy, because a reader would lock it against the application.
 
-#include "controller/env/application/application.h"
 #include "controller/systems/commands/sql_reader.h"
 #include "os/files.h"
 
@@ -13,23 +12,6 @@
 
 namespace ordeal::commands {
 namespace {
-
-/// Prints `INODE BYTES PATH` for each file.
-constexpr std::string_view kFindFilesScript = R"sh(
-{
-  ls -l /proc/[0-9]*/fd | while read -r line; do case $line in *'-> /'*) printf '%s\n' "${line#*-> }" ;; esac; done
-  while read -r _ folder _; do
-    case $folder in /proc | /proc/* | /sys | /sys/* | /dev | /dev/*) continue ;; esac
-    find "$folder" -xdev -maxdepth 6 \( -name node_modules -o -name site-packages -o -path /usr/lib -o \
-      -path /usr/share -o -path /usr/include -o -path /var/lib/rpm -o -path /etc/pki \) -prune -o \
-      -type f \( -name '*.db' -o -name '*.db3' -o -name '*.sqlite' -o -name '*.sqlite3' \) -print
-  done < /proc/mounts
-} 2> /dev/null | while read -r file; do
-  [ -f "$file" ] && [ "$(head -c 15 "$file")" = 'SQLite format 3' ] || continue
-  set -- $(ls -iL "$file")
-  printf '%s %s %s\n' "$1" "$(wc -c < "$file")" "$file"
-done 2> /dev/null
-exit 0)sh";
 
 /// Writes the files of node/supervisor/snapshot.h.
 Status unpack_snapshot(std::string_view rest, const std::filesystem::path& copy) {
@@ -59,13 +41,16 @@ class SqliteReader final : public SqlReader {
   explicit SqliteReader(const ContainerShell& shell) : SqlReader(shell, {"SQLite"}, Engine::kSqlite) {}
 
   Result<std::vector<Database>> find(const Container& container, Sighting& /*sighting*/) override {
-    const Result<std::string> output = shell_.run(container, kFindFilesScript, {});
+    const Result<std::string> output = shell_.ask_supervisor(container, {"--list", "sqlite"});
     if (!output.ok()) return output.error();
     std::vector<Database> files;
-    std::istringstream lines(*output);
-    for (Database file{container, this};
-         lines >> file.inode >> file.bytes && std::getline(lines >> std::ws, file.name);) {
-      if (std::ranges::count(files, file.name, &Database::name) == 0) files.push_back(file);
+    for (const Fields& file : parse_rows(*output)) {
+      if (file.size() != 3) continue;
+      files.push_back({.container = container,
+                       .reader = this,
+                       .name = file[2],
+                       .inode = file[0],
+                       .bytes = static_cast<std::uint64_t>(integer_in(file[1]).value_or(0))});
     }
     return files;
   }
@@ -89,9 +74,7 @@ class SqliteReader final : public SqlReader {
                                       const std::function<Result<std::vector<Item>>()>& read) {
     if (!os::find_program("sqlite3"))
       return Error{ErrorCode::kNotFound, "this machine lacks the program sqlite3. Install it"};
-    std::vector<std::string> command = file.container.exec;
-    command.insert(command.end(), {env::kSupervisorInCopy, "--snapshot", file.name});
-    const Result<std::string> snapshot = shell_.run_here(std::move(command), "");
+    const Result<std::string> snapshot = shell_.ask_supervisor(file.container, {"--snapshot", file.name});
     if (!snapshot.ok()) return Error{ErrorCode::kUnavailable, snapshot.error().message};
     Status copied = os::make_folder(copy().parent_path());
     if (copied.ok()) copied = unpack_snapshot(*snapshot, copy());

@@ -54,7 +54,8 @@ Status check_stated_places(const Settings& settings, const std::vector<Source>& 
   const auto may_exist = [&](const std::string& place) {
     // A collection may come only with its first document.
     const auto may_have = [&](const Source& source) {
-      return names.is_in(source, place) || source.traits().kind == kLenientPlace;
+      return names.is_in(source, place) ||
+             (source.traits().kind == kLenientPlace && !source.traits().has_schema);
     };
     return tables.contains(place) || std::ranges::any_of(sources, may_have);
   };

@@ -18,7 +18,7 @@ Error too_large(const std::string& name, std::uint64_t bytes, const std::string&
       terminal_text(name), bytes >> 20U, kDatabaseBytesMax >> 20U, terminal_text(largest)));
 }
 
-/// Only SQLite has no server, and so no port.
+/// SQLite and volumes have no server, and so no port.
 bool reads_files(const Reader& reader) {
   return reader.traits().port.empty();
 }
@@ -54,21 +54,23 @@ class Surveyor {
   /// Lets each reader in turn look for its kind of store.
   Status survey_container(const Container& container) {
     Result<Sighting> sighting = shell_.look_at(container);
-    if (!sighting.ok()) {
-      if (sighting.error().code != ErrorCode::kNotFound)
-        return unreadable(container.component, sighting.error());
-      survey_.unread[container.component] = "its image has no shell";
-      return {};
-    }
+    const bool has_shell = sighting.ok();
+    if (!has_shell && sighting.error().code != ErrorCode::kNotFound)
+      return unreadable(container.component, sighting.error());
+    if (!has_shell) sighting = Sighting();
     spare_application(*sighting);
     bool has_server = false;
+    bool has_database = false;
     for (const std::unique_ptr<Reader>& reader : readers_) {
       // The servers of SQL come before SQLite. Beside one of them, no file is searched for.
-      if (reads_files(*reader) && has_server) continue;
+      if (reads_files(*reader) ? has_server : !has_shell) continue;
       const Result<bool> found = try_reader(*reader, container, *sighting);
       if (!found.ok()) return found.error();
       if (*found && !reads_files(*reader)) has_server = true;
+      if (*found && !reader->traits().reads_volumes) has_database = true;
     }
+    // A server is asked by its own client, which only a shell can find.
+    if (!has_shell && !has_database) survey_.unread[container.component] = "its image has no shell";
     return {};
   }
 
@@ -88,7 +90,8 @@ class Surveyor {
 
   /// Adds the databases that the reader finds, and returns whether there were any.
   Result<bool> try_reader(Reader& reader, const Container& container, Sighting& sighting) {
-    const bool is_required = reads_files(reader) || reader.is_named_in(sighting);
+    const bool is_required =
+        (reads_files(reader) && !reader.traits().reads_volumes) || reader.is_named_in(sighting);
     const Result<std::vector<Database>> databases = find_databases(reader, container, sighting);
     if (!databases.ok()) {
       if (is_required) return unreadable(container.component, databases.error());
