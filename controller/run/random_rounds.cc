@@ -78,6 +78,22 @@ std::string RandomRounds::name_of(const FaultRequest& card, bool is_long) const 
   return is_long ? name_of_outage(card) : name_of_fault(card, "", node_names_of(plan_));
 }
 
+Duration RandomRounds::usual_round_length() const {
+  // A guess until a round has ended. A recovery is watched for at least a second, and again after the gap.
+  if (lengths_.empty()) return random_.duration_max + random_.gap_max + seconds(2);
+  return std::accumulate(lengths_.begin(), lengths_.end(), Duration()) / std::ssize(lengths_);
+}
+
+/// Whether a further short round would take the time of a long outage, which often finds the worst bug. The
+/// short rounds keep a third of the time limit.
+bool RandomRounds::is_outage_due(MonotonicTime now) const {
+  if (random_.overtime || round_ == 0) return false;
+  const Duration long_round = kRestBeforeOutage + random_.outage + usual_round_length();
+  const std::int64_t fitting = (plan_.time_limit * 2 / 3).ns() / long_round.ns() - std::ssize(tried_outages_);
+  const std::int64_t owed = std::min<std::int64_t>(fitting, std::ssize(untried_outages()));
+  return owed > 0 && now + usual_round_length() + long_round * owed > load_limit_;
+}
+
 bool RandomRounds::begin_outage(MonotonicTime now) {
   const std::vector<FaultRequest> outages = untried_outages();
   if (outages.empty() || (!random_.overtime && now + kRestBeforeOutage + random_.outage > load_limit_))
@@ -113,6 +129,7 @@ bool RandomRounds::begin_next(MonotonicTime now) {
   if (!random_.follows_dependencies && has_choice(plan_) && chosen_deck(plan_, {}, {}).empty()) return false;
   draws_.random_ended(Duration());
   if (random_.follows_dependencies && cards.empty()) return begin_outage(now);
+  if (random_.follows_dependencies && is_outage_due(now) && begin_outage(now)) return true;
   // A fault that the end of the load would cut short proves less than its record says.
   if (round_ > 0 && now + drawn.front().length > load_limit_) {
     stage_ = Stage::kOutOfTime;
@@ -270,10 +287,7 @@ bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput&
 
 std::optional<Duration> RandomRounds::time_left(MonotonicTime now) const {
   if (!random_.follows_dependencies) return std::nullopt;
-  // A guess until a round has ended. A recovery is watched for at least a second, and again after the gap.
-  const Duration each =
-      lengths_.empty() ? random_.duration_max + random_.gap_max + seconds(2)
-                       : std::accumulate(lengths_.begin(), lengths_.end(), Duration()) / std::ssize(lengths_);
+  const Duration each = usual_round_length();
   const Duration long_round = kRestBeforeOutage + random_.outage + each;
   const Duration present = round_ == 0 ? Duration() : began_ + (is_long_ ? long_round : each) - now;
   const Checkup& seen = examiner_.health().learned();

@@ -44,6 +44,8 @@ class RandomRounds {
   [[nodiscard]] bool begin_next(MonotonicTime now);
   [[nodiscard]] std::vector<FaultRequest> untried() const;
   [[nodiscard]] std::vector<FaultRequest> untried_outages() const;
+  [[nodiscard]] Duration usual_round_length() const;
+  [[nodiscard]] bool is_outage_due(MonotonicTime now) const;
   [[nodiscard]] bool begin_outage(MonotonicTime now);
   /// Plays `due_`.
   void begin_round(MonotonicTime now);
