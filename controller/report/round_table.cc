@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -127,6 +128,21 @@ RoundCells round_cells(const RoundResult& round) {
           data_cell(round),
           exits_cell(round),
           has_only_known(round) ? "known" : std::string(round_outcome_name(round.outcome))};
+}
+
+std::vector<std::string> shown_cells(const RoundCells& cells, bool is_race) {
+  std::vector<std::string> shown;
+  for (const auto& [column, cell] : std::views::zip(kRoundColumns, cells)) {
+    if (!is_race || (column != "served" && column != "recovered in")) shown.push_back(cell);
+  }
+  return shown;
+}
+
+std::vector<std::string> shown_columns(bool is_race) {
+  RoundCells names;
+  std::ranges::copy(kRoundColumns, names.begin());
+  if (is_race) names[1] = "trial";
+  return shown_cells(names, is_race);
 }
 
 std::string round_cell(const RoundResult& round, std::string_view column) {

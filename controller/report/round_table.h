@@ -17,6 +17,9 @@ using RoundCells = std::array<std::string, kRoundColumns.size()>;
 
 /// None is empty, and none has a control character.
 [[nodiscard]] RoundCells round_cells(const RoundResult& round);
+/// These two leave out the columns about an outage if the rounds are races.
+[[nodiscard]] std::vector<std::string> shown_cells(const RoundCells& cells, bool is_race);
+[[nodiscard]] std::vector<std::string> shown_columns(bool is_race);
 /// Requires: `column` is one of kRoundColumns.
 [[nodiscard]] std::string round_cell(const RoundResult& round, std::string_view column);
 /// By outcome, then by harm, then by the time to recover. A new symptom is worse than a known one.

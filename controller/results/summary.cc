@@ -1,5 +1,6 @@
 #include "controller/results/summary.h"
 
+#include "checkers/detail_members.h"
 #include "common/user_text.h"
 #include "controller/campaign/exit_code.h"
 #include "controller/report/encode.h"
@@ -19,6 +20,8 @@ constexpr std::string_view kSummaryHeading = "## ordeal ";
 /// GitHub takes at most 1 MiB.
 constexpr std::size_t kSummaryResultsMax = 20;
 constexpr std::size_t kSummaryRoundsMax = 100;
+/// One race fails many rounds, and its finding stands above them.
+constexpr std::size_t kSummaryRacesMax = 10;
 constexpr std::size_t kSummaryTextMax = 2000;
 
 std::string markdown_text(std::string_view text) {
@@ -33,14 +36,39 @@ std::string markdown_commands(const std::vector<std::string>& commands) {
   return out + "```\n\n";
 }
 
-std::string markdown_rounds(const std::vector<RoundResult>& rounds) {
+/// Returns the finding of the workload `races`, or null.
+const Value* races_in(const CommandResult& result) {
+  for (const Value& finding : detail_list(result.details, "findings")) {
+    if (detail_text(finding, "checker") == "races") return &finding;
+  }
+  return nullptr;
+}
+
+std::string markdown_findings(const CommandResult& result) {
+  // With the label, no text stands at the start of a line, where a digit or a dash would begin a list.
+  const auto labelled = [](const char* label, const std::string& text) {
+    return fmt::format("**{}:** {}\n\n", label, markdown_text(text));
+  };
+  std::string out = result.summary.empty() ? "" : labelled("Finding", result.summary);
+  const Value* races = races_in(result);
+  if (races == nullptr) return out;
+  for (const Value& race : detail_list(races->member("details"), "races")) {
+    const std::string text = detail_text(race, "text");
+    if (!result.summary.contains(text))
+      out += labelled(detail_text(race, "code") == "differs" ? "Differs" : "Finding", text);
+  }
+  return out;
+}
+
+std::string markdown_rounds(const std::vector<RoundResult>& rounds, bool is_race) {
   if (rounds.empty()) return "";
-  std::string out = fmt::format("| {} |\n|", fmt::join(kRoundColumns, " | "));
-  for (std::size_t i = 0; i < kRoundColumns.size(); ++i) out += "---|";
+  const std::vector<std::string> columns = shown_columns(is_race);
+  std::string out = fmt::format("| {} |\n|", fmt::join(columns, " | "));
+  for (std::size_t i = 0; i < columns.size(); ++i) out += "---|";
   std::vector<RoundResult> shown = worst_first(rounds);
-  shown.resize(std::min(shown.size(), kSummaryRoundsMax));
+  shown.resize(std::min(shown.size(), is_race ? kSummaryRacesMax : kSummaryRoundsMax));
   for (const RoundResult& round : shown) {
-    RoundCells cells = round_cells(round);
+    std::vector<std::string> cells = shown_cells(round_cells(round), is_race);
     std::ranges::transform(cells, cells.begin(), markdown_text);
     if (round.outcome == RoundOutcome::kFailed && !has_only_known(round))
       cells.back() = "**" + cells.back() + "**";
@@ -53,9 +81,8 @@ std::string markdown_rounds(const std::vector<RoundResult>& rounds) {
 
 std::string markdown_result(const CommandResult& result) {
   std::string out = fmt::format("### {}: {}\n\n", markdown_text(result.name), markdown_text(result.verdict));
-  // With the label, no text stands at the start of a line, where a digit or a dash would begin a list.
-  if (!result.summary.empty()) out += fmt::format("**Finding:** {}\n\n", markdown_text(result.summary));
-  out += markdown_rounds(result.rounds) + markdown_commands(result.commands);
+  out += markdown_findings(result) + markdown_rounds(result.rounds, races_in(result) != nullptr) +
+         markdown_commands(result.commands);
   for (const std::string& remark : result.remarks) out += fmt::format("- {}\n", markdown_text(remark));
   if (result.seed) out += fmt::format("- Seed: {}\n", *result.seed);
   if (!result.report.empty()) out += fmt::format("- Report: {}\n", markdown_text(result.report));

@@ -11,6 +11,7 @@
 #include "controller/report/round_table.h"
 #include "controller/results/verdict_text.h"
 #include "controller/run/commands/command_terms.h"
+#include "controller/run/commands/same_error.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
 #include "tools/cli/terminal.h"
@@ -115,12 +116,12 @@ std::string step_rows(const Witness& witness, bool numbered) {
   return fit_output(out, 4) + omission_row(witness.stuck.size() - shown);
 }
 
-/// What `write` printed for a right write, and for the first wrong one of each kind, unless that is all the
-/// same.
+/// What `write` printed for a right write, and for the first wrong one of each kind, unless they differ
+/// only in ids.
 std::string reply_rows(const Finding& finding) {
   const auto& examples = detail_list(finding.details, "examples");
   const auto is_like_first = [&](const Value& each) {
-    return detail_text(each, "reply") == detail_text(examples.front(), "reply");
+    return is_same_error(detail_text(each, "reply"), detail_text(examples.front(), "reply"));
   };
   if (examples.size() > 1 && std::ranges::all_of(examples, is_like_first)) return "";
   std::string out;

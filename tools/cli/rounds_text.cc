@@ -47,7 +47,7 @@ std::vector<std::string> reason_lines(const std::vector<report::RoundResult>& sh
 }  // namespace
 
 std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::optional<std::size_t> columns,
-                        bool is_brief) {
+                        bool is_race) {
   if (rounds.empty()) return "";
   std::vector<report::RoundResult> shown = report::worst_first(rounds);
   // Beside failures, the rounds that passed only fill the screen.
@@ -56,16 +56,14 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
         return round.outcome != report::RoundOutcome::kPassed;
       }));
   const bool has_failure = shown.front().outcome == report::RoundOutcome::kFailed;
-  const std::size_t most = is_brief      ? kRoundsBesideFailure
+  const std::size_t most = is_race       ? kRoundsBesideFailure
                            : has_failure ? std::clamp(unpassed, kRoundsBesideFailure, kRoundsShownMax)
                                          : kRoundsShownMax;
   if (columns && shown.size() > most) shown.resize(most);
   const std::size_t width = columns.value_or(std::string::npos);
-  std::vector<TextRow> rows = {TextRow(report::kRoundColumns.begin(), report::kRoundColumns.end())};
-  for (const report::RoundResult& round : shown) {
-    const report::RoundCells cells = report::round_cells(round);
-    rows.emplace_back(cells.begin(), cells.end());
-  }
+  std::vector<TextRow> rows = {report::shown_columns(is_race)};
+  for (const report::RoundResult& round : shown)
+    rows.push_back(report::shown_cells(report::round_cells(round), is_race));
   std::string out = text_table(rows, width);
   std::string counts = report::round_counts_words(rounds);
   if (shown.size() < rounds.size())
@@ -80,7 +78,7 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
 
 std::string rounds_text(const campaign::RunResult& result) {
   return rounds_text(result.verdict.rounds, is_verbose() ? std::nullopt : std::optional(output_columns()),
-                     /*is_brief=*/std::ranges::count(result.verdict.findings, kRaces, &Finding::checker) > 0);
+                     /*is_race=*/std::ranges::count(result.verdict.findings, kRaces, &Finding::checker) > 0);
 }
 
 std::string replay_text(const campaign::RunResult& result) {

@@ -11,9 +11,9 @@
 namespace ordeal::cli {
 
 /// The worst rounds, within so many columns. Without a limit, all rounds and their whole reasons.
-/// `is_brief`: only a few rows, because the findings have been listed.
+/// Races get only a few rows, because their findings have been listed.
 [[nodiscard]] std::string rounds_text(const std::vector<report::RoundResult>& rounds,
-                                      std::optional<std::size_t> columns, bool is_brief = false);
+                                      std::optional<std::size_t> columns, bool is_race = false);
 /// For standard output.
 [[nodiscard]] std::string rounds_text(const campaign::RunResult& result);
 /// The commands that play the worst failed rounds alone. The report has those of all.

@@ -35,6 +35,11 @@ TEST(RoundsOutput, TheWorstComesFirst) {
   EXPECT_EQ(rounds_text({}, 110), "");
 }
 
+TEST(RoundsOutput, RacesHaveNoColumnsAboutAnOutage) {
+  EXPECT_THAT(rounds_text(report::sample_rounds(), 110, /*is_race=*/true),
+              ::testing::ContainsRegex("^round +trial +data +exits +result\n3 +kill <redis> +lost write"));
+}
+
 TEST(RoundsOutput, AnUncertainAnomalySaysSoAtEveryWidth) {
   auto rounds = report::sample_rounds();
   rounds[1].anomalies = {{"lost", 5, false, true, 2, 3}};
