@@ -74,7 +74,8 @@ std::string schedule_html(const RacePlay& play) {
 }
 
 std::string changes_html(const StoreChange& left, const StoreChange& right, const std::string& wrong) {
-  std::vector<std::string> tables = {wrong};
+  std::vector<std::string> tables;
+  if (!wrong.empty()) tables.push_back(wrong);
   for (const StoreChange* change : {&left, &right}) {
     for (const auto& table : *change) {
       if (std::ranges::count(tables, table.first) == 0) tables.push_back(table.first);

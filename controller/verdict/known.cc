@@ -23,14 +23,20 @@ using report::RoundResult;
 class KnownSymptoms {
  public:
   KnownSymptoms(const RoundFacts& facts, Decision& decision)
-      : facts_(facts), decision_(decision), rounds_(decision.rounds) {}
+      : facts_(facts), decision_(decision), rounds_(decision.rounds) {
+    for (const Finding& finding : decision.findings) {
+      if (finding.verdict == Verdict::kInvalid && !facts.info.known.empty() &&
+          (finding.checker == kFootprintsChecker || finding.checker == kRaces))
+        wrong_data_.append_range(time_anomalies(facts, finding));
+    }
+  }
 
   /// False: the run has no known symptom.
   bool mark() {
     bool has_known = false;
     for (RoundResult& round : rounds_) {
       for (RoundAnomaly& anomaly : round.anomalies) {
-        const KnownSymptom* entry = anomaly.code == kDiffers ? nullptr : find_entry(round, anomaly.code);
+        const KnownSymptom* entry = anomaly.code == kDiffers ? nullptr : find_entry(round, anomaly);
         anomaly.known = entry != nullptr ? entry->reason : "";
         has_known = has_known || entry != nullptr;
       }
@@ -95,9 +101,7 @@ class KnownSymptoms {
               "the symptom `{}` may come from any of the rounds {} to {}, and only some of them have it as "
               "known. Play the others with --only",
               symptom, anomaly.first_round, anomaly.last_round);
-        const auto accepts = [&](const RoundResult& later) {
-          return find_entry(later, anomaly.code) != nullptr;
-        };
+        const auto accepts = [&](const RoundResult& later) { return find_entry(later, anomaly) != nullptr; };
         if (anomaly.of_data && !anomaly.exact &&
             !std::ranges::all_of(std::span(rounds_).subspan(round.number), accepts))
           return fmt::format(
@@ -110,19 +114,38 @@ class KnownSymptoms {
   }
 
  private:
-  [[nodiscard]] const KnownSymptom* find_entry(const RoundResult& round, const std::string& code) const {
-    const auto entry = std::ranges::find_if(facts_.info.known, [&](const KnownSymptom& each) {
-      return (each.symptom == report::symptom_of(code) || each.symptom == code) &&
-             fits_pattern(each.round, round.name);
-    });
-    return entry == facts_.info.known.end() ? nullptr : &*entry;
+  /// Returns the tables in which the anomalies of this kind that showed in the same round are.
+  [[nodiscard]] std::set<std::string> places_of(const RoundAnomaly& anomaly) const {
+    std::set<std::string> places;
+    for (const TimedAnomaly& each : wrong_data_) {
+      const auto after = std::ranges::upper_bound(rounds_, each.to, {}, &RoundResult::began);
+      if (each.code == anomaly.code && after - rounds_.begin() == anomaly.last_round)
+        places.insert_range(each.places);
+    }
+    return places;
+  }
+
+  /// Entries such as "lost write in TABLE" accept the anomaly only if together they name all of its tables.
+  [[nodiscard]] const KnownSymptom* find_entry(const RoundResult& round, const RoundAnomaly& anomaly) const {
+    constexpr std::string_view kBeforeTable = " in ";
+    std::set<std::string> unnamed = places_of(anomaly);
+    for (const KnownSymptom& entry : facts_.info.known) {
+      if (!fits_pattern(entry.round, round.name)) continue;
+      for (const std::string& name : {std::string(report::symptom_of(anomaly.code)), anomaly.code}) {
+        if (entry.symptom == name) return &entry;
+        if (!entry.symptom.starts_with(std::string(name).append(kBeforeTable))) continue;
+        const std::string table = entry.symptom.substr(name.size() + kBeforeTable.size());
+        const auto is_named = [&](const std::string& place) { return fits_pattern(table, place); };
+        if (std::erase_if(unnamed, is_named) > 0 && unnamed.empty()) return &entry;
+      }
+    }
+    return nullptr;
   }
 
   /// Of the rounds that the anomaly may come from.
   [[nodiscard]] std::ptrdiff_t count_accepting(const RoundAnomaly& anomaly) const {
-    return std::count_if(
-        rounds_.begin() + anomaly.first_round - 1, rounds_.begin() + anomaly.last_round,
-        [&](const RoundResult& round) { return find_entry(round, anomaly.code) != nullptr; });
+    return std::count_if(rounds_.begin() + anomaly.first_round - 1, rounds_.begin() + anomaly.last_round,
+                         [&](const RoundResult& round) { return find_entry(round, anomaly) != nullptr; });
   }
 
   [[nodiscard]] NewSymptom tell(Finding finding, const RoundResult& round,
@@ -150,6 +173,7 @@ class KnownSymptoms {
   const RoundFacts& facts_;
   Decision& decision_;
   std::vector<RoundResult>& rounds_;
+  std::vector<TimedAnomaly> wrong_data_;  ///< Only these anomalies have tables.
 };
 
 }  // namespace

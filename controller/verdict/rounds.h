@@ -109,8 +109,9 @@ struct TimedAnomaly {
   Duration from;
   Duration to;
   bool of_data = true;
-  bool exact = true;     ///< false: it is only an example
-  std::string why = {};  ///< for its round; empty: the code says enough
+  bool exact = true;                  ///< false: it is only an example
+  std::string why = {};               ///< for its round; empty: the code says enough
+  std::set<std::string> places = {};  ///< The data of `commands` is wrong in these tables.
 };
 /// Whether the code says that the system did not recover.
 [[nodiscard]] bool is_outage(std::string_view code);

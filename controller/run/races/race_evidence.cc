@@ -2,6 +2,7 @@
 
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/run/commands/same_error.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -150,6 +151,7 @@ std::vector<std::size_t> RaceEvidence::samples(Senders senders, Timing order) co
         (play.acknowledged() == 0 && senders != Senders::kNobody))
       continue;
     std::vector<bool> replies;
+    replies.reserve(play.errors.size());
     for (const std::string& error : play.errors) replies.push_back(error.empty());
     by_replies[replies].push_back(i);
   }
@@ -287,6 +289,21 @@ std::vector<RaceDifference> RaceEvidence::compare(const Facts& found, const Fact
 bool RaceEvidence::has_further_refusal(const RacePlay& play) const {
   const std::vector<std::size_t> group = samples(play.senders, Timing::kInTurn);
   return !group.empty() && play.acknowledged() < plays_[group.front()].acknowledged();
+}
+
+std::optional<RaceDifference> RaceEvidence::new_error(const RacePlay& play) const {
+  const std::vector<std::size_t> group = samples(play.senders, Timing::kInTurn);
+  if (!play.is_trial() || play.timing == Timing::kLostReply || !play.problem.empty() || group.empty())
+    return std::nullopt;
+  for (const std::string& error : play.errors) {
+    const auto is_same = [&](const std::string& usual) { return is_same_error(usual, error); };
+    const auto has_it = [&](const RacePlay& each) {
+      return each.is_sample && std::ranges::any_of(each.errors, is_same);
+    };
+    if (!error.empty() && status_in_error(error).value_or(500) >= 500 && std::ranges::none_of(plays_, has_it))
+      return RaceDifference{{Aspect::kError, ""}, {error}, {}, group.front(), /*is_violation=*/false};
+  }
+  return std::nullopt;
 }
 
 /// A user may have been told that the seat is theirs, although the data is that of an order that refuses

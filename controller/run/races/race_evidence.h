@@ -12,7 +12,7 @@ namespace ordeal {
 /// One thing that can be said of a change, such as how many rows a table has gained. The aspects are ordered
 /// by how much they tell, so a finding shows the earliest one that differs.
 struct RowFact {
-  enum class Aspect : std::uint8_t { kAdded, kChanges, kRemoved, kDistinct, kValues };
+  enum class Aspect : std::uint8_t { kAdded, kChanges, kRemoved, kDistinct, kValues, kError };
 
   Aspect aspect = Aspect::kAdded;
   std::string table;
@@ -70,6 +70,9 @@ class RaceEvidence {
   [[nodiscard]] const std::vector<RaceDifference>& differences(std::size_t play) const {
     return differences_.at(play);
   }
+  /// Returns an error of the trial that its requests do not meet in turn, as a difference without a table. A
+  /// status from 400 to 499 is left out, because that is how a correct system turns one of two away.
+  [[nodiscard]] std::optional<RaceDifference> new_error(const RacePlay& play) const;
   /// Whether more requests were refused than in turn.
   [[nodiscard]] bool has_further_refusal(const RacePlay& play) const;
   /// Whether the two agree, apart from what is known to vary.

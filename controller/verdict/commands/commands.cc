@@ -12,6 +12,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <ranges>
+
 namespace ordeal::verdict {
 namespace {
 
@@ -32,6 +34,27 @@ Footprints::Counts checked_counts_of(const Footprints& footprints, std::int64_t 
   std::erase_if(counts,
                 [checked = footprints.checked()](const auto& each) { return !checked.contains(each.first); });
   return counts;
+}
+
+/// Returns by how much the write's count is too high, at each of these places where it is wrong.
+Footprints::Counts surplus_of(const Footprints& footprints, Footprints::Counts checked, std::int64_t number) {
+  Footprints::Counts found = footprints.counts_of(number);
+  for (auto& [place, count] : checked) count = found[place] - count;
+  std::erase_if(checked, [](const auto& each) { return each.second == 0; });
+  return checked;
+}
+
+/// Returns a text such as "1 row missing in `invoices`".
+std::string surplus_words(const Footprints& footprints, std::int64_t number) {
+  std::vector<std::string> parts;
+  for (const auto& [place, count] : surplus_of(footprints, footprints.checked(), number)) {
+    // The name of a volume or of a pattern of keys begins with that of its component.
+    const bool is_table = place != kReadPlace && !place.contains('/');
+    parts.push_back(fmt::format("{} {} in {}", plural(std::abs(count), is_table ? "row" : "mark"),
+                                count < 0 ? "missing" : "too many",
+                                place == kReadPlace ? place_text(place) : "`" + place_text(place) + "`"));
+  }
+  return fmt::to_string(fmt::join(parts, ", "));
 }
 
 /// `told`: the places that have a difference.
@@ -74,10 +97,14 @@ Value example_of(const Footprints& footprints, std::int64_t number, const char* 
                     {"rows", own == nullptr ? Value() : *own}};
 }
 
-/// Empty for a run of an earlier release, whose `settled` has no replies, so that it keeps its headline.
+/// Such a run keeps the headline that it has stored.
+bool is_of_early_release(const Value& settled) {
+  return settled.find("replies") == nullptr;
+}
+
 std::string wait_text(const Footprints::Write& write, const Footprints::WrongWrite& wrong,
                       const Op& settled) {
-  if (wrong.defect == Footprints::Defect::kDoubled || settled.value.find("replies") == nullptr) return {};
+  if (wrong.defect == Footprints::Defect::kDoubled || is_of_early_release(settled.value)) return {};
   if (wrong.last_seen) return fmt::format(". It was still there at {:.1f} s", wrong.last_seen->seconds());
   return fmt::format(". It was not there after {:.0f} s. If work may come later than that, raise --recovery",
                      (settled.time - write.ended).seconds());
@@ -86,18 +113,23 @@ std::string wait_text(const Footprints::Write& write, const Footprints::WrongWri
 void accuse_write(const RoundFacts& facts, const Footprints& footprints, const Footprints::WrongWrite& wrong,
                   const Op& settled, FindingBuilder& builder) {
   const Footprints::Write& write = footprints.write(wrong.number);
-  std::string left = footprint_text(checked_counts_of(footprints, wrong.number));
-  if (!footprints.further_entry().empty())
-    left += fmt::format(" at {}, unlike at another entry", terminal_text(footprints.further_entry()));
+  const std::string entry =
+      footprints.further_entry().empty()
+          ? ""
+          : fmt::format(" at {}, unlike at another entry", terminal_text(footprints.further_entry()));
+  const std::string left = footprint_text(checked_counts_of(footprints, wrong.number)) + entry;
+  const std::string what =
+      is_of_early_release(settled.value)
+          ? fmt::format("left {}. Each write should leave {}", left, footprint_text(footprints.checked()))
+          : fmt::format("has {}{}", surplus_words(footprints, wrong.number), entry);
   const bool needs_no_fault = std::ranges::any_of(footprints.habits(), [&](const auto& each) {
     return each.second == Habit::kErrs &&
            footprints.counts_of(wrong.number)[each.first] != footprints.right().at(each.first);
   });
   accuse(builder, words_of(wrong.defect).code, {{write.invoke, write.complete, "it left " + left}},
          fmt::format(
-             "the write of {} {}, and left {}. Each write should leave {}. {}{}", terminal_text(write.mark),
-             write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", left,
-             footprint_text(footprints.checked()),
+             "the write of {} {}, and {}. {}{}", terminal_text(write.mark),
+             write.is_acknowledged ? "was acknowledged" : "had an unknown outcome", what,
              needs_no_fault ? "This also happens without faults" : suspects_text(facts, wrong.from, wrong.to),
              wait_text(write, wrong, settled)));
 }
@@ -105,10 +137,19 @@ void accuse_write(const RoundFacts& facts, const Footprints& footprints, const F
 /// Empty if there are no such writes.
 std::string half_done_words(const Footprints& footprints, const std::vector<std::int64_t>& numbers) {
   if (numbers.empty()) return {};
-  return fmt::format(
-      "{} with an unknown outcome ended half done. One such write is {}, which left {} instead of {}",
-      plural(numbers.size(), "write"), terminal_text(footprints.write(numbers.front()).mark),
-      footprint_text(checked_counts_of(footprints, numbers.front())), footprint_text(footprints.checked()));
+  return fmt::format("{} with an unknown outcome ended half done. One such write is {}, which has {}",
+                     plural(numbers.size(), "write"), terminal_text(footprints.write(numbers.front()).mark),
+                     surplus_words(footprints, numbers.front()));
+}
+
+/// During an outage most writes fail, so their number would make a loss look rare.
+std::string judged_writes_words(const Footprints& footprints, const Value& settled) {
+  const auto is_unacknowledged = [&](const Footprints::WrongWrite& wrong) {
+    return wrong.is_violation && !footprints.write(wrong.number).is_acknowledged;
+  };
+  if (is_of_early_release(settled) || std::ranges::any_of(footprints.wrong(), is_unacknowledged))
+    return report::count_words(footprints.last_number()) + " writes";
+  return report::count_words(footprints.count_acknowledged()) + " acknowledged writes";
 }
 
 Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) {
@@ -166,8 +207,8 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   Finding finding = std::move(builder).finish(fmt::format(
       "each of {} acknowledged writes left {}{}", acknowledged, footprint_text(footprints.checked()), apart));
   if (!totals.empty())
-    finding.why = fmt::format("of {} writes, {}", report::count_words(footprints.last_number()),
-                              fmt::join(totals, " and "));
+    finding.why =
+        fmt::format("of {}, {}", judged_writes_words(footprints, final_line), fmt::join(totals, " and "));
   if (!totals.empty() && first_beyond_page(footprints) > 0) finding.why += fmt::format(". {}", kPageAdvice);
   return finding;
 }
@@ -220,9 +261,12 @@ Duration marks_checked_until(const HistoryTable& history, const Decision& decisi
 
 std::vector<TimedAnomaly> time_wrong_writes(const HistoryTable& history, bool are_violations) {
   std::vector<TimedAnomaly> all;
-  for (const Footprints::WrongWrite& wrong : follow_footprints(history).wrong()) {
-    if (wrong.is_violation == are_violations)
-      all.push_back({are_violations ? words_of(wrong.defect).code : kDiffers, wrong.from, wrong.to});
+  const Footprints footprints = follow_footprints(history);
+  const Footprints::Counts checked = footprints.checked();
+  for (const Footprints::WrongWrite& wrong : footprints.wrong()) {
+    if (wrong.is_violation != are_violations) continue;
+    all.push_back({are_violations ? words_of(wrong.defect).code : kDiffers, wrong.from, wrong.to});
+    all.back().places.insert_range(surplus_of(footprints, checked, wrong.number) | std::views::keys);
   }
   return all;
 }

@@ -145,11 +145,13 @@ void accuse_difference(const RoundFacts& facts, const Footprints& footprints, co
 
 std::vector<TimedAnomaly> time_differences(const RoundFacts& facts, bool are_stated) {
   std::vector<TimedAnomaly> all;
-  std::set<std::pair<std::string, std::int64_t>> counted;
+  std::map<std::pair<std::string, std::int64_t>, std::size_t> indexes;  // The key is a code and a write.
   for (const Difference& found : differences_of(facts)) {
     for (const DifferingWrite& write : found.writes) {
-      if (found.is_stated == are_stated && counted.emplace(found.code(), write.number).second)
-        all.push_back({found.code(), write.from, write.to});
+      if (found.is_stated != are_stated) continue;
+      const auto [index, is_new] = indexes.try_emplace({found.code(), write.number}, all.size());
+      if (is_new) all.push_back({found.code(), write.from, write.to});
+      all[index->second].places.insert(found.place);
     }
   }
   return all;

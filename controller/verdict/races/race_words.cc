@@ -6,11 +6,14 @@
 #include <fmt/ranges.h>
 
 #include <cmath>
+#include <ranges>
 
 namespace ordeal::verdict {
 namespace {
 
 using Aspect = RowFact::Aspect;
+
+constexpr std::size_t kEffectsShownMax = 5;
 
 std::string values_words(const std::vector<std::string>& values, const char* none) {
   return values.empty() ? none : terminal_text(fmt::to_string(fmt::join(values, " and ")));
@@ -31,6 +34,7 @@ std::string effect_words(const RaceDifference& difference) {
     return fmt::format("{} {} {} {} instead of {}", aspect == Aspect::kAdded ? "added" : "removed",
                        plural(count(difference.found), "row"), aspect == Aspect::kAdded ? "to" : "from",
                        table, count(difference.right));
+  if (aspect == Aspect::kError) return "met an error that they do not meet in turn";
   if (aspect == Aspect::kDistinct)
     return fmt::format("added rows to {} with {} of {} instead of {}", table,
                        plural(count(difference.found), "value"), column, count(difference.right));
@@ -58,12 +62,17 @@ std::string race_code(const RaceDifference& difference) {
   return is_less ? "lost-update" : "duplicated";
 }
 
-std::string race_sentence(const RacePlay& play, const RaceDifference& difference) {
+std::string race_sentence(const RacePlay& play, const std::vector<RaceDifference>& differences) {
+  std::vector<std::string> parts;
+  for (const RaceDifference& each : differences | std::views::take(kEffectsShownMax))
+    parts.push_back(effect_words(each));
+  if (differences.size() > parts.size())
+    parts.push_back("differed in " + plural(differences.size() - parts.size(), "further table"));
+  const std::string effects = fmt::to_string(fmt::join(parts, ", and "));
   const char* marks = play.senders == Senders::kSameMark ? "the same mark" : "different marks";
-  std::string text =
-      play.timing == Timing::kLostReply
-          ? fmt::format("one request `{}` {}", play.request, effect_words(difference))
-          : fmt::format("two requests `{}` with {} {}", play.request, marks, effect_words(difference));
+  std::string text = play.timing == Timing::kLostReply
+                         ? fmt::format("one request `{}` {}", play.request, effects)
+                         : fmt::format("two requests `{}` with {} {}", play.request, marks, effects);
   const std::string call = play.call ? terminal_text(play.call->text) : "";
   if (play.timing == Timing::kLostReply) {
     text += fmt::format(". The reply to its call `{}` was lost", call);
@@ -72,9 +81,10 @@ std::string race_sentence(const RacePlay& play, const RaceDifference& difference
   } else {
     text += ". They were sent at once";
   }
-  const auto refused =
-      std::ranges::find_if(play.errors, [](const std::string& error) { return !error.empty(); });
-  if (refused != play.errors.end())
+  const RaceDifference& first = differences.front();
+  const std::vector<std::string>& errors = first.fact.aspect == Aspect::kError ? first.found : play.errors;
+  const auto refused = std::ranges::find_if(errors, [](const std::string& error) { return !error.empty(); });
+  if (refused != errors.end())
     text += fmt::format(". {} {}", play.errors.size() == 1 ? "It" : "One", terminal_text(*refused));
   return text;
 }

@@ -4,6 +4,7 @@
 #include "checkers/simple/judging.h"
 #include "checkers/simple/stall_times.h"
 #include "common/byte_text.h"
+#include "common/text_parts.h"
 #include "common/unread_calls.h"
 #include "common/user_text.h"
 #include "controller/run/commands/command_terms.h"
@@ -38,10 +39,16 @@ struct Showing {
   std::size_t line = 0;
   RaceDifference difference;
   bool is_confirmed = false;
+  std::vector<RaceDifference> further = {};  ///< Each other table that differs with it has one.
 
   [[nodiscard]] const RacePlay& played() const { return round->evidence->plays()[play]; }
   [[nodiscard]] bool counts() const { return is_confirmed && difference.is_violation; }
   [[nodiscard]] std::string code() const { return counts() ? race_code(difference) : kDiffers; }
+  [[nodiscard]] std::vector<RaceDifference> differences() const {
+    std::vector<RaceDifference> all = {difference};
+    all.append_range(further);
+    return all;
+  }
   /// Returns a key that is equal for the showings of one finding.
   [[nodiscard]] auto finding() const {
     return std::tuple(played().request, played().timing == Timing::kLostReply, difference.fact.table, code());
@@ -73,18 +80,38 @@ class PlayedRaces {
   bool is_damaged = false;
 };
 
+std::vector<RaceDifference> further_tables(const Showing& showing) {
+  const RaceEvidence& evidence = *showing.round->evidence;
+  std::set<std::string> tables = {showing.difference.fact.table};
+  std::vector<RaceDifference> further;
+  for (const RaceDifference& each : evidence.differences(showing.play)) {
+    if (evidence.is_confirmed(each, showing.played().senders) == showing.is_confirmed &&
+        each.is_violation == showing.difference.is_violation && tables.insert(each.fact.table).second)
+      further.push_back(each);
+  }
+  return further;
+}
+
 /// Returns one showing for each finding of the round.
 std::vector<Showing> showings_of(const PlayedRound& round) {
   std::vector<Showing> all;
   const RaceEvidence& evidence = *round.evidence;
   for (std::size_t i = 0; i < round.plays.size() && evidence.why_untestable().empty(); ++i) {
-    for (const RaceDifference& difference : evidence.differences(round.plays[i])) {
-      const Showing showing{&round, round.plays[i], round.lines[i], difference,
-                            evidence.is_confirmed(difference, evidence.plays()[round.plays[i]].senders)};
+    const auto add = [&](const Showing& showing) {
       if (std::ranges::count(all, showing.finding(), &Showing::finding) == 0) all.push_back(showing);
-      // If a play has too many rows or too few, all else that differs follows from that.
-      if (difference.fact.aspect == RowFact::Aspect::kAdded && (showing.counts() || !difference.is_violation))
-        break;
+    };
+    // The error speaks for itself, so it need not repeat.
+    if (const std::optional<RaceDifference> error = evidence.new_error(evidence.plays()[round.plays[i]]))
+      add({&round, round.plays[i], round.lines[i], *error, /*is_confirmed=*/true});
+    for (const RaceDifference& difference : evidence.differences(round.plays[i])) {
+      Showing showing{&round, round.plays[i], round.lines[i], difference,
+                      evidence.is_confirmed(difference, evidence.plays()[round.plays[i]].senders)};
+      // If a play has too many rows or too few, all else that differs is part of the same finding.
+      const bool covers_rest =
+          difference.fact.aspect == RowFact::Aspect::kAdded && (showing.counts() || !difference.is_violation);
+      if (covers_rest) showing.further = further_tables(showing);
+      add(showing);
+      if (covers_rest) break;
     }
   }
   // Beside a violation, a mere difference would only distract.
@@ -93,21 +120,40 @@ std::vector<Showing> showings_of(const PlayedRound& round) {
   return all;
 }
 
+/// Whether the play's call writes to the table in which this difference is.
+bool is_written_by_call(const RacePlay& play, const RaceDifference& difference) {
+  const std::string table = ascii_lower(difference.fact.table);
+  return play.call && play.call->may_write &&
+         std::ranges::contains(split_at(ascii_lower(play.call->text), " (),;.\"`"),
+                               table.substr(table.find_last_of("./") + 1));
+}
+
+/// A held call can be repeated at will. A race shows at each call between its check and its write, and the
+/// write tells most.
+auto telling_rank(const Showing& showing) {
+  const RacePlay& play = showing.played();
+  const auto is_written = [&](const RaceDifference& each) { return is_written_by_call(play, each); };
+  return std::tuple(std::ranges::any_of(showing.differences(), is_written), play.call && play.call->may_write,
+                    play.call.has_value());
+}
+
 Value finding_value(const std::vector<Showing>& showings) {
-  // A showing with a held call is preferred, because it names the statement, and can be repeated at will.
-  const auto held =
-      std::ranges::find_if(showings, [](const Showing& each) { return each.played().call.has_value(); });
-  const Showing& shown = held != showings.end() ? *held : showings.front();
+  const Showing& shown = *std::ranges::max_element(showings, {}, telling_rank);
+  // The table of that write leads, because a log or a history usually only follows it.
+  std::vector<RaceDifference> differences = shown.differences();
+  std::ranges::stable_partition(differences, [&](const RaceDifference& each) {
+    return is_written_by_call(shown.played(), each) && race_code(each) == race_code(shown.difference);
+  });
   Value::List rounds;
   for (const Showing& each : showings) rounds.emplace_back(each.round->name);
-  std::string text = race_sentence(shown.played(), shown.difference);
+  std::string text = race_sentence(shown.played(), differences);
   if (!shown.is_confirmed) text += ". That did not repeat";
   return Value::Map{{"code", shown.code()},
                     {"text", text},
                     {"round", shown.round->name},
                     {"rounds", std::move(rounds)},
                     {"line", static_cast<std::int64_t>(shown.line)},
-                    {"table", shown.difference.fact.table},
+                    {"table", differences.front().fact.table},
                     {"play", JsonFields::write(shown.played())},
                     {"right", JsonFields::value_of(
                                   shown.round->evidence->plays()[shown.difference.sample].reading.change)}};
@@ -303,7 +349,9 @@ std::vector<TimedAnomaly> time_races(const HistoryTable& history, bool are_viola
   for (const PlayedRound& round : races.rounds) {
     for (const Showing& showing : showings_of(round)) {
       const Duration time = showing.played().began;
-      if (showing.counts() == are_violations) all.push_back({showing.code(), time, time});
+      if (showing.counts() != are_violations) continue;
+      all.push_back({showing.code(), time, time});
+      for (const RaceDifference& each : showing.differences()) all.back().places.insert(each.fact.table);
     }
   }
   return all;

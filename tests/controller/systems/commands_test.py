@@ -180,7 +180,7 @@ class Long(Commands):
 
     def test_a_read_may_repeat_the_mark_that_it_was_asked_for(self):
         commands = {"write": WRITE, "read": 'echo "results for $MARK"; curl -sS "$URL/$MARK"'}
-        self.run_toy(1, commands, "Lost write", "should leave 1 in", mode="forgets")
+        self.run_toy(1, commands, "Lost write", "has 1 mark missing in", mode="forgets")
 
     def test_a_page_of_the_latest_writes_proves_nothing(self):
         self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place")

@@ -125,6 +125,15 @@ TEST_F(Purchases, ARefusedRequestHasAllOfItsEffectOrNone) {
   EXPECT_EQ(result_of(held(3, 2, {"500", ""})), "violation");
 }
 
+TEST_F(Purchases, AnErrorThatComesOnlyAtOnceIsShownUnlessItIsARefusal) {
+  EXPECT_EQ(evidence_.new_error(held(1, 1, {"error: 409", "error: 500"})).value().found, Texts{"error: 500"});
+  EXPECT_TRUE(evidence_.new_error(held(1, 1, {"", "ended with exit code 22"})));
+  EXPECT_FALSE(evidence_.new_error(held(1, 1, {"", "error: 409"})));
+  EXPECT_FALSE(evidence_.new_error(play(Senders::kOne, Timing::kLostReply, 1, 1, {"error: 500"})));
+  evidence_.add(play(Senders::kSameMark, Timing::kInTurn, 1, 1, {"", "error: 500"}));
+  EXPECT_FALSE(evidence_.new_error(held(1, 1, {"", "error: 500"}))) << "it also comes in turn";
+}
+
 TEST_F(Purchases, AHalfDoneRefusalDiffersUnlessItMustBeAtomic) {
   RacePlay half = held(2, 1, {"deadlock", ""});
   EXPECT_EQ(result_of(half), "differs");

@@ -95,6 +95,18 @@ TEST(RoundChoice, TriesEndWithTheFirstFailure) {
   EXPECT_THAT(names_of_rounds(record), ElementsAre("kill db"));
 }
 
+TEST(RoundChoice, ATimeLimitDropsShortRoundsBeforeALongOutage) {
+  ShopScenario scenario = draw_shop(Trait::kGivesUp, 1);
+  scenario.plan.random_faults->kinds = {"kill", "pause"};
+  scenario.plan.random_faults->overtime = false;
+  scenario.plan.time_limit = seconds(85);
+  const report::VerdictRecord record = verdict_of_shop(scenario);
+  EXPECT_THAT(names_of_rounds(record), Contains("long kill db"));
+  EXPECT_THAT(record.unchecked, Contains(Field(&Unchecked::text, HasSubstr("because the load ended first"))));
+  scenario.plan.time_limit = seconds(55);
+  EXPECT_THAT(names_of_rounds(verdict_of_shop(scenario)), ::testing::Not(Contains("long kill db")));
+}
+
 TEST(Inspection, TheLoadEndsWithTheFirstRoundThatLosesAWrite) {
   ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs);
   scenario.plan.random_faults->outage = seconds(40);
@@ -139,6 +151,24 @@ TEST(Known, AnotherRoundOrSymptomIsNotAccepted) {
   for (const KnownSymptom& known :
        {KnownSymptom{"kill web", "half-done write", "later"}, KnownSymptom{"kill db", "duplicate", "later"}})
     EXPECT_EQ(verdict_of_shop(shop_in_rounds(Trait::kLosesJobs, {known})).exit_code, 1) << known.round;
+}
+
+TEST(Known, ASymptomInATableIsAcceptedOnlyThere) {
+  const auto exit_code = [](Trait trait, const std::vector<std::string>& symptoms) {
+    ShopScenario scenario = trait == Trait::kLosesJobs ? shop_in_rounds(trait) : draw_shop(trait, 1);
+    for (const std::string& symptom : symptoms) scenario.plan.system.known.push_back({"*", symptom, "later"});
+    return verdict_of_shop(scenario).exit_code;
+  };
+  EXPECT_EQ(exit_code(Trait::kLosesJobs, {"half-done write in read"}), 0);
+  EXPECT_EQ(exit_code(Trait::kLosesJobs, {"half-done write in orders"}), 1);
+  EXPECT_EQ(exit_code(Trait::kBreaksPromise, {"lost write in read"}), 1);
+  EXPECT_EQ(exit_code(Trait::kBreaksPromise, {"lost write in read", "lost write in ord*"}), 0);
+}
+
+TEST(Headline, NamesOnlyWhatIsWrongAndCountsTheAcknowledgedWrites) {
+  const std::string text = verdict_of_shop(draw_shop(Trait::kOnlyLogsFullDisk, 1)).headline.text;
+  EXPECT_THAT(text, HasSubstr("was acknowledged, and has 1 row missing in `orders`. It went wrong"));
+  EXPECT_THAT(text, HasSubstr(" acknowledged writes, "));
 }
 
 TEST(Known, TheHeadlineTellsTheNewSymptomBesideAKnownOne) {
