@@ -2,10 +2,12 @@
 
 #include "controller/campaign/child_channel.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/metric_sampler.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/real_run.h"
 #include "controller/campaign/recorder.h"
 #include "controller/campaign/stored_run.h"
+#include "os/clocks.h"
 #include "os/end_signals.h"
 #include "os/process.h"
 
@@ -73,16 +75,18 @@ void fill_closed_streams() {
 }
 
 /// An exception must not unwind into the child's copy of the caller's stack.
-Result<RunResult> run_without_throwing(const CampaignOptions& options, Observer& observer) {
+Result<RunResult> run_without_throwing(const CampaignOptions& options, Observer& observer,
+                                       const MetricSampler* sampler) {
   try {
-    return run_here(options, observer);
+    return run_here(options, observer, sampler);
   } catch (const std::exception& error) {
     return Error{ErrorCode::kInternal, fmt::format("internal error: {}", error.what())};
   }
 }
 
 /// Negative: fork failed, and errno says why.
-pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const ParentSignals& signals) {
+pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const ParentSignals& signals,
+                  const MetricSampler* sampler) {
   // Held back until there is somebody to pass them on to.
   sigset_t ends;
   sigset_t before;
@@ -98,7 +102,7 @@ pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const P
     if (::getppid() != parent) ::_exit(1);  // it had died before that line
     signals.reset_in_child();
     ::sigprocmask(SIG_SETMASK, &before, nullptr);
-    be_child(options, channel);
+    be_child(options, channel, sampler);
   }
   current_run = child;
   // It may have come after the caller last looked.
@@ -108,12 +112,16 @@ pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const P
 }
 
 /// Returns waitpid's status.
-int follow_child(pid_t child, ChildChannel& channel, Observer& observer) {
+int follow_child(pid_t child, ChildChannel& channel, Observer& observer, MetricSampler* sampler) {
   int status = 0;
   try {
     while (::waitpid(child, &status, WNOHANG) == 0) {
       channel.replay(observer);
-      ::poll(nullptr, 0, kReplayEveryMs);
+      if (sampler != nullptr) {
+        sampler->run_due(os::monotonic_now() + milliseconds(kReplayEveryMs));
+      } else {
+        ::poll(nullptr, 0, kReplayEveryMs);
+      }
     }
   } catch (...) {
     // The observer failed, as it does when its terminal has gone. The run still heals and gets its verdict.
@@ -135,9 +143,9 @@ Error lost_run(int status) {
 
 }  // namespace
 
-void be_child(const CampaignOptions& options, ChildChannel& channel) {
+void be_child(const CampaignOptions& options, ChildChannel& channel, const MetricSampler* sampler) {
   const Result<int> code = options.place->enter([&] {
-    channel.finished(run_without_throwing(options, channel));
+    channel.finished(run_without_throwing(options, channel, sampler));
     return 0;
   });
   if (!code.ok()) channel.finished(code.error());
@@ -160,13 +168,15 @@ Result<RunResult> complete_from_store(RunResult result, std::uint64_t events) {
 
 Result<RunResult> run_in_child(const CampaignOptions& options, Observer& observer) {
   fill_closed_streams();
+  const auto sampler = MetricSampler::make(options.plan.expect_limits, observer);
+  if (!sampler.ok()) return sampler.error();
   std::optional<ParentSignals> signals(std::in_place);
   ChildChannel channel;
-  const pid_t child = channel.open() ? start_child(options, channel, *signals) : -1;
+  const pid_t child = channel.open() ? start_child(options, channel, *signals, sampler->get()) : -1;
   if (child < 0)
     return Error{ErrorCode::kInternal, fmt::format("cannot start a process: {}", std::strerror(errno))};
   WorkFolderGuard guard(observer, *options.system);
-  const int status = follow_child(child, channel, guard);
+  const int status = follow_child(child, channel, guard, sampler->get());
   signals.reset();  // Reading a long history back takes time, and a second Ctrl-C may end that.
   const std::optional<Result<RunResult>>& outcome = channel.outcome();
   if (!outcome) return lost_run(status);

@@ -2,6 +2,7 @@
 
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/prometheus.h"
 #include "controller/env/namespaces.h"
 #include "controller/plan/system_kind.h"
 #include "controller/store/store.h"
@@ -26,6 +27,7 @@ Result<env::RemoteRuns> hand_over(const CampaignOptions& options, std::uint32_t 
   runs.store = store;
   runs.application = options.system->application();
   runs.secrets = options.system->secrets().values();
+  runs.secrets.merge(prometheus_credentials(options.plan.expect_limits));
   runs.needs_client_image = env::needs_client_image(options.plan);
   if (system_kind(options.plan).has_folder)
     runs.with_system = [&options](const auto& use) {

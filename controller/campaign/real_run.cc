@@ -9,6 +9,7 @@
 #include "controller/campaign/inspection.h"
 #include "controller/campaign/load_reach.h"
 #include "controller/campaign/log_lines.h"
+#include "controller/campaign/metric_sampler.h"
 #include "controller/campaign/plan_file.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
@@ -96,8 +97,10 @@ std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup
 
 class Campaign {
  public:
-  Campaign(const CampaignOptions& options, Observer& observer, report::RunDirectory run)
+  Campaign(const CampaignOptions& options, Observer& observer, report::RunDirectory run,
+           const MetricSampler* sampler)
       : options_(options),
+        sampler_(sampler),
         observer_(observer),
         run_(std::move(run)),
         secrets_(options.system->secrets()),
@@ -346,16 +349,21 @@ class Campaign {
     return hosting;
   }
 
+  void record(std::span<const Op> events) {
+    secrets_.can_mask() ? recorder_->append(masks_.mask(events, secrets_)) : recorder_->append(events);
+  }
+
   void watch(const std::function<RunLoop&()>& loop, const env::Connection& connection, env::Cluster& cluster,
              MonotonicTime start) {
+    Duration last_event;
     env::DriverHooks hooks;
     hooks.on_history = [&](std::span<const Op> events) {
       if (options_.before_events) options_.before_events(events.back().time);
       reach_.follow(events);
       const std::vector<Op> operations = requests_.take(events);
       if (connection.on_event) std::ranges::for_each(operations, connection.on_event);
-      secrets_.can_mask() ? recorder_->append(masks_.mask(operations, secrets_))
-                          : recorder_->append(operations);
+      record(operations);
+      last_event = events.back().time;
     };
     hooks.on_observation = [&](const NodeObservation& observation) {
       recorder_->observe(observation, os::monotonic_now());
@@ -386,6 +394,8 @@ class Campaign {
     hooks.make_injector = options_.place->injector(cluster, connection.node_api);
     if (connection.add_own_faults) hooks.make_injector = connection.add_own_faults(hooks.make_injector);
     driven_ = env::drive(loop, cluster, hooks);
+    if (sampler_ != nullptr)
+      record(verdict::sample_lines(sampler_->samples_since(start), recorder_->events(), last_event));
   }
 
   /// Plays a control if the run needs one, and returns the line that it has added to the stored history.
@@ -478,6 +488,7 @@ class Campaign {
   }
 
   const CampaignOptions& options_;
+  const MetricSampler* const sampler_;  ///< null: the plan has no metrics
   Observer& observer_;
   report::RunDirectory run_;
   const env::Secrets& secrets_;
@@ -558,13 +569,13 @@ Result<report::RunDirectory> create_run(const CampaignOptions& options, Observer
   return report::Store(options.store).create(options.plan.name, os::now().wall);
 }
 
-Result<RunResult> run_here(const CampaignOptions& options, Observer& observer) {
+Result<RunResult> run_here(const CampaignOptions& options, Observer& observer, const MetricSampler* sampler) {
   auto run = create_run(options, observer);
   if (!run.ok()) return run.error();
   MaskingObserver masking(observer, options.system->secrets());
   env::mask_notes_with(
       [system = options.system](const std::string& text) { return masked(text, system->secrets()); });
-  Result<RunResult> result = Campaign(options, masking, *std::move(run)).execute();
+  Result<RunResult> result = Campaign(options, masking, *std::move(run), sampler).execute();
   if (result.ok()) return result;
   return Error{result.error().code,
                masked(report::with_node_names(result.error().message, options.plan.system.node_names),

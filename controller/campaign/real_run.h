@@ -6,9 +6,12 @@
 
 namespace ordeal::campaign {
 
+class MetricSampler;
+
 /// Requires: options.system is set, and this process is where the environment wants it (env::Place::enter)
 /// and has no other thread.
-[[nodiscard]] Result<RunResult> run_here(const CampaignOptions& options, Observer& observer);
+[[nodiscard]] Result<RunResult> run_here(const CampaignOptions& options, Observer& observer,
+                                         const MetricSampler* sampler);
 
 // The first steps of run_here.
 [[nodiscard]] Result<report::RunDirectory> create_run(const CampaignOptions& options, Observer& observer);

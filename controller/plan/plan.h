@@ -9,6 +9,7 @@
 #include "common/time.h"
 #include "controller/clients/policy.h"
 #include "controller/plan/known_symptom.h"
+#include "controller/plan/limits_plan.h"
 #include "controller/plan/maelstrom_plan.h"
 #include "nemesis/faults/schedule.h"
 #include "workloads/kind.h"
@@ -200,6 +201,7 @@ struct Plan {
   std::optional<bool> expect_lossless = {};
   /// For these causes the platform may end a container: kLivenessCause, kMemoryCause.
   std::vector<std::string> expect_restarts = {};
+  LimitsPlan expect_limits = {};
   std::optional<ControlPlan> control = {};  ///< never set by a plan's text
   /// A control can follow the run, so the examiner may try what only a control can explain. By who runs it.
   bool may_play_control = false;

@@ -1,3 +1,4 @@
+#include "controller/plan/limit_rules.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/maelstrom_rules.h"
@@ -270,14 +271,15 @@ std::string print_plan(const Plan& plan) {
   // A plan for real machines need not speak of the simulator.
   if (plan.sim != SimPlan())
     out += sim_part(plan.sim, plan.sim.clock_offset_max != SimPlan().clock_offset_max);
-  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}{}{}{}}}\n",
+  out += fmt::format("plants: {}\nexpect: {{operations: {}, faults: {}, recovery: {}{}{}{}{}{}{}}}\n",
                      list(plan.plants), plan.expect_operations, plan.expect_faults,
                      print_duration(plan.expect_recovery),
                      plan.expect_every_node ? fmt::format(", every_node: {}", *plan.expect_every_node) : "",
                      plan.expect_drain ? ", drain: true" : "",
                      plan.expect_served > 0 ? fmt::format(", served: {:g}%", plan.expect_served / 10.0) : "",
                      plan.expect_lossless ? fmt::format(", lossless: {}", *plan.expect_lossless) : "",
-                     plan.expect_restarts.empty() ? "" : ", restarts: " + list(plan.expect_restarts));
+                     plan.expect_restarts.empty() ? "" : ", restarts: " + list(plan.expect_restarts),
+                     print_limits(plan.expect_limits));
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include "common/user_text.h"
 #include "controller/plan/common_rules.h"
 #include "controller/plan/components.h"
+#include "controller/plan/limit_rules.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/maelstrom_rules.h"
@@ -368,6 +369,7 @@ std::optional<PlanProblem> find_problem(const Plan& plan) {
       [&] { return check_plants(plan); },
       [&] { return check_sim(plan.sim, plan.time_limit); },
       [&] { return check_expect(plan); },
+      [&] { return find_problem_of_limits(plan); },
   });
 }
 

@@ -5,6 +5,7 @@
 #include "common/yaml/fields.h"
 #include "controller/plan/components.h"
 #include "controller/plan/expectations.h"
+#include "controller/plan/limit_rules.h"
 #include "controller/plan/maelstrom_rules.h"
 #include "controller/plan/model_rules.h"
 #include "controller/plan/plan.h"
@@ -336,6 +337,9 @@ void read_expect(const YamlNode& node, const std::string& path, Plan& plan) {
                  fail(member, at + " needs a percent sign. Write a share such as 95%");
                share_field("", plan.expect_served, 1000).second(member, at);
              }},
+            part_field("latency", plan.expect_limits, read_latency_limits),
+            part_field("metrics", plan.expect_limits, read_metric_limits),
+            duration_field("settle", plan.expect_limits.settle),
             boolean_field("drain", plan.expect_drain),
             value_field("restarts", plan.expect_restarts, read_some_names, "liveness or memory"),
             value_field("lossless", plan.expect_lossless, read_boolean),

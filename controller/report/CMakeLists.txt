@@ -20,7 +20,7 @@ ordeal_library(report
           headline/register_operations.h headline/register_tale.h headline/situation.h headline/subject.h
           health/disagreements.h health/health_section.h health/views.h
   SOURCES accesses.cc anomaly_sections.cc anomaly_words.cc application_section.cc commands_section.cc races_section.cc digest.cc encode.cc event_axis.cc lock_section.cc node_names.cc pack.cc page.cc reasons.cc replicas.cc report.cc
-          known_text.cc report_data.cc round_table.cc rounds_section.cc sections.cc sides.cc transaction_figure.cc transaction_layout.cc transaction_story.cc verdict_section.cc
+          known_text.cc limits_section.cc report_data.cc round_table.cc rounds_section.cc sections.cc sides.cc transaction_figure.cc transaction_layout.cc transaction_story.cc verdict_section.cc
           violation.cc violation_layout.cc
           headline/headline.cc headline/lock_tale.cc headline/loss_tale.cc headline/named_kind.cc headline/outage_tale.cc headline/register_kind.cc
           headline/register_operations.cc headline/register_tale.cc headline/situation.cc headline/subject.cc

@@ -54,6 +54,7 @@ constexpr std::array kReportSections = {
     SectionRow{"anomalies", "Anomalies", anomalies_section},
     SectionRow{"lost-writes", "Lost writes", lost_writes_section},
     SectionRow{"convergence", "Convergence", replicas_of_report},
+    SectionRow{"limits", "Limits", limits_section},
     SectionRow{"summary", "Summary", summary_section},
     SectionRow{"application", "Application", application_section},
     SectionRow{"messages", "Messages", messages_section},

@@ -38,6 +38,8 @@ struct ReportFacts {
 [[nodiscard]] SectionContent timeline_section(const ReportFacts& facts);
 /// Empty when the history has no times.
 [[nodiscard]] SectionContent latency_section(const ReportFacts& facts);
+/// Empty unless the plan has `expect.latency` or `expect.metrics`.
+[[nodiscard]] SectionContent limits_section(const ReportFacts& facts);
 [[nodiscard]] SectionContent leaders_section(const ReportFacts& facts);
 [[nodiscard]] SectionContent faults_section(const ReportFacts& facts, bool is_over);
 [[nodiscard]] SectionContent checks_section(const ReportFacts& facts);

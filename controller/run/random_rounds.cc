@@ -1,6 +1,7 @@
 #include "controller/run/random_rounds.h"
 
 #include "checkers/simple/round_terms.h"
+#include "controller/plan/limit_rules.h"
 #include "controller/plan/round_choice.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/stand_ins.h"
@@ -131,7 +132,7 @@ bool RandomRounds::begin_next(MonotonicTime now) {
   if (random_.follows_dependencies && cards.empty()) return begin_outage(now);
   if (random_.follows_dependencies && is_outage_due(now) && begin_outage(now)) return true;
   // A fault that the end of the load would cut short proves less than its record says.
-  if (round_ > 0 && now + drawn.front().length > load_limit_) {
+  if (round_ > 0 && now + drawn.front().length + rest_for_limits(plan_) > load_limit_) {
     stage_ = Stage::kOutOfTime;
     return !random_.overtime || begin_outage(now);
   }
@@ -152,7 +153,9 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
     case Stage::kBaseline: {
       const Duration wait =
           examiner_.baseline().is_complete() ? Duration() : std::min(kBaselineLoadMax, plan_.time_limit / 5);
-      if (now.monotonic < load_start + std::max(wait, draws_.next().value_or(Duration()))) return true;
+      if (now.monotonic <
+          load_start + std::max({wait, draws_.next().value_or(Duration()), metrics_delay(plan_)}))
+        return true;
       return examiner_.baseline().conclude(now.monotonic, output) && begin_next(now.monotonic);
     }
     case Stage::kRest:
@@ -221,8 +224,8 @@ bool RandomRounds::waits_longer(MonotonicTime now, RunOutput& output) {
 
 bool RandomRounds::run_recovery(Now now, RunOutput& output) {
   using Result = Examiner::RoundRecovery;
-  const Result result =
-      examiner_.run_round_recovery(now, healed_ + draws_.next().value_or(Duration()), output);
+  const Result result = examiner_.run_round_recovery(
+      now, healed_ + std::max(draws_.next().value_or(Duration()), rest_for_limits(plan_)), output);
   if (result == Result::kOpen) return true;
   if (result == Result::kRecovered) return recovered(now.monotonic, output);
   if (result != Result::kFailed || !waits_longer(now.monotonic, output))

@@ -1,5 +1,6 @@
 #include "controller/run/rounds.h"
 
+#include "controller/plan/limit_rules.h"
 #include "controller/plan/round_rules.h"
 
 #include <fmt/format.h>
@@ -40,6 +41,12 @@ bool Rounds::begin_next(MonotonicTime now) {
   return true;
 }
 
+bool Rounds::awaits_limits(MonotonicTime now) const {
+  const RoundSpan& round = spans_.back();
+  return recorder_.since_start(now) < std::max(round.healed.value_or(Duration()) + rest_for_limits(plan_),
+                                               round.recovered.value_or(Duration()) + metrics_delay(plan_));
+}
+
 bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& output) {
   // A system's own fault may come back after its heal. Its round then goes on.
   if (stage_ > Stage::kFaults && !faults_.quiet()) {
@@ -49,7 +56,8 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
   switch (stage_) {
     case Stage::kLeadIn: {
       const bool is_loaded = tally_.total().ok >= kLeadInOperationsPerNode * plan_.nodes;
-      return now < load_start + (is_loaded ? kLeadInMin : kLeadInMax) || begin_next(now);
+      return now < load_start + std::max(is_loaded ? kLeadInMin : kLeadInMax, metrics_delay(plan_)) ||
+             begin_next(now);
     }
     case Stage::kFaults:
       if (!faults_.end_round(now, output)) return true;
@@ -74,7 +82,8 @@ bool Rounds::run_due(MonotonicTime now, MonotonicTime load_start, RunOutput& out
         spans_.back().recovered = recorder_.since_start(now);  // Work in the background is part of it.
         return true;
       }
-      if (examiner_.judge_round() == CommandWatch::Progress::kSettled) return begin_next(now);
+      if (examiner_.judge_round() == CommandWatch::Progress::kSettled)
+        return awaits_limits(now) || begin_next(now);
       output.notes.push_back(
           fmt::format("round {} has failed, so the load ends", (spans_.size() - 1) % count_ + 1));
       return false;

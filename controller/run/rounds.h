@@ -34,6 +34,8 @@ class Rounds {
 
   void enter(Stage next, MonotonicTime now);
   [[nodiscard]] bool begin_next(MonotonicTime now);
+  /// Whether the next fault must wait, because it would be blamed for what the metrics show of this round.
+  [[nodiscard]] bool awaits_limits(MonotonicTime now) const;
 
   const Plan& plan_;
   const std::uint32_t count_;  ///< without the repetitions

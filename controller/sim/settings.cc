@@ -121,6 +121,14 @@ Result<Settings> Settings::read(const Plan& plan) {
   if (!system_kind(plan).can_be_simulated)
     return invalid_argument(
         "The simulator runs only Ordeal's built-in protocols. Test an external system with `ordeal run`.");
+  if (!plan.expect_limits.metrics.empty())
+    return invalid_argument(
+        "expect.metrics needs real nodes, because Prometheus cannot scrape simulated ones. Remove it, or use "
+        "`ordeal run`");
+  if (!plan.expect_limits.latency.empty())
+    return invalid_argument(
+        "expect.latency needs real nodes, because a simulated run has no table of rounds. Remove it, or use "
+        "`ordeal run`");
   if (const auto event = find_file_call_event(plan)) {
     return invalid_argument(
         fmt::format("faults.events[{}].when is {}, but simulated nodes have no files or sockets. "

@@ -125,6 +125,8 @@ constexpr std::array kRows = {
     Row{"recovery-too-long", {"no recovery", ""}},
     Row{"share-not-recovered", {"partial recovery", ""}},
     Row{"too-few-served", {"outage", ""}},
+    Row{"latency-too-high", {"high latency", ""}},
+    Row{"metric-out-of-range", {"metric out of range", ""}},
     Row{"kind-not-recovered", {"partial recovery", ""}},
     Row{"node-not-recovered", {"partial recovery", ""}},
     Row{"lock-not-recovered", {"partial recovery", ""}},

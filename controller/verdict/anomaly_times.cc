@@ -16,6 +16,7 @@
 #include "controller/run/examiner/served_share.h"
 #include "controller/timeline/events.h"
 #include "controller/verdict/assertions.h"
+#include "controller/verdict/limits/limits.h"
 #include "controller/verdict/rounds.h"
 
 namespace ordeal::verdict {
@@ -203,6 +204,8 @@ std::vector<TimedAnomaly> time_anomalies(const RoundFacts& facts, const Finding&
   }
   if (finding.checker == kRaces) all = time_races(facts.history, /*are_violations=*/true);
   if (finding.checker == kCheckCommand) all = time_broken_invariant(facts.history);
+  if (finding.checker == kLatencyChecker || finding.checker == kMetricsChecker)
+    all = time_broken_limits(finding);
   if (finding.checker == kAssertionsChecker) time_breaches(finding, all);
   const auto is_counted = [&](const std::string& code) {
     return std::ranges::any_of(all,

@@ -153,6 +153,7 @@ Result<Plan> plan_damage_control(const RoundFacts& facts, const FaultRecord& dam
   plan.rounds_repeat = 1;
   plan.stop_at_violation = plan.expect_drain = false;
   plan.expect_served = 0;
+  plan.expect_limits = {};
   return plan;
 }
 

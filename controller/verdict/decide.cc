@@ -7,6 +7,7 @@
 #include "controller/verdict/assertions.h"
 #include "controller/verdict/commands/control.h"
 #include "controller/verdict/damaged_nodes.h"
+#include "controller/verdict/limits/limits.h"
 #include "controller/verdict/rounds.h"
 #include "workloads/revisions.h"
 
@@ -122,6 +123,7 @@ class Judge {
     if (is_as_planned()) judge_history(*plan_, history_, evidence_, decision_);
     if (facts_) {
       judge_shares(*facts_, decision_);
+      judge_limits(*facts_, decision_);
       judge_quiet_time(*facts_, decision_);
       judge_commands(*facts_, decision_);
       judge_cold_losses(*facts_, decision_);

@@ -255,6 +255,7 @@ inline const std::vector<Folder> kFolders = {
       "controller/env/container/caretaker.h",
       "controller/env/driver",
       "controller/env/vm",
+      "controller/env/wire/transport.h",
       "controller/systems",
       "controller/store",
       "controller/report",

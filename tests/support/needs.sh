@@ -38,7 +38,7 @@ needs_of() {
       needs_guest
       ;;
     docker) needs "${ORDEAL_DOCKER_PACKAGES[@]}" "${ORDEAL_SHOP_PACKAGES[@]}" ;;
-    k8s) needs etcd-server redis-server redis-sentinel ;;
+    k8s) needs etcd-server prometheus redis-server redis-sentinel ;;
     systems) needs "${ORDEAL_SYSTEM_PACKAGES[@]}" ;;
     archive) needs "${ORDEAL_PACKAGE_PACKAGES[@]}" ;;
     style) needs "${ORDEAL_STYLE_PACKAGES[@]}" ;;

@@ -3,6 +3,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/campaign.h"
 #include "controller/campaign/interrupt.h"
+#include "controller/campaign/prometheus.h"
 #include "controller/campaign/shipped_files.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/env/application/application.h"
@@ -386,6 +387,7 @@ int run_command(RunCommandOptions options, const char* command) {
   const auto secrets = where->place.read_secrets ? where->place.read_secrets() : env::SecretValues();
   if (!secrets.ok()) return refuse_run(secrets.error());
   options.plan.secrets = *secrets;
+  campaign::adopt_prometheus_credentials(options.plan.secrets);
   const Result<campaign::MadePlan> made = campaign::make_plan(options.plan);
   if (!made.ok()) return refuse_run(made.error());
   if (options.shard && !made->plan.seed)

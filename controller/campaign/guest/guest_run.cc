@@ -145,6 +145,10 @@ Result<RunResult> play_in(const report::RunDirectory& run, const CampaignOptions
 }  // namespace
 
 Status check_guest(const CampaignOptions& options) {
+  if (!options.plan.expect_limits.metrics.empty())
+    return invalid_argument(
+        "--env vm cannot check expect.metrics, because its guest has no network to Prometheus and a clock of "
+        "its own. Remove it, or use another --env");
   if (options.system->secrets().has_declared())
     return invalid_argument(
         "--env vm takes no secrets, because its snapshots would keep them. Give the guest's nodes a fixed "

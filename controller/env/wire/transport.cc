@@ -93,7 +93,7 @@ void configure(Transfer& transfer, curl_slist* headers) {
   set(easy, CURLOPT_CONNECTTIMEOUT_MS, kConnectTimeoutMs);
   set(easy, CURLOPT_MAXAGE_CONN, kIdleSecondsMax);
   set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
-  set(easy, CURLOPT_PROTOCOLS_STR, "http");
+  set(easy, CURLOPT_PROTOCOLS_STR, "http,https");
   set(easy, CURLOPT_NOSIGNAL, 1L);
   set(easy, CURLOPT_NOPROXY, "*");  // never what http_proxy names
   set(easy, CURLOPT_PATH_AS_IS, 1L);

@@ -1,6 +1,7 @@
 #include "controller/run/examiner/examiner.h"
 
 #include "common/check.h"
+#include "controller/plan/limit_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/commands/command_terms.h"
 
@@ -329,7 +330,9 @@ Examiner::RoundRecovery Examiner::run_round_recovery(Now now, MonotonicTime not_
   // A heal may cause an outage of its own a moment later, as when a node that rejoins forces an election.
   constexpr Duration kSecondLookAfter = seconds(1);
   first_well_ = first_well_.value_or(at);
-  if (at < std::max(not_before, *first_well_ + kSecondLookAfter)) return RoundRecovery::kOpen;
+  // The next fault must not be blamed for what the metrics show of this recovery.
+  if (at < std::max(not_before, *first_well_ + std::max(kSecondLookAfter, metrics_delay(plan_))))
+    return RoundRecovery::kOpen;
   if (!std::exchange(asked_twice_, true)) {
     recovery_.doubt_all(at);
     read_unread_sets(now, output);

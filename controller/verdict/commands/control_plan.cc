@@ -87,6 +87,7 @@ Plan with_control(Plan plan, ControlPlan control) {
   plan.rounds_repeat = 1;
   plan.stop_at_violation = plan.expect_drain = false;
   plan.expect_faults = plan.expect_served = 0;
+  plan.expect_limits = {};
   plan.expect_operations = 1;
   return plan;
 }
