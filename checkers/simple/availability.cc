@@ -141,16 +141,30 @@ class AvailabilityRun {
     std::map<std::int64_t, AskingTime> last_event;
     AskingTime now = begin;
     std::int64_t open = 0;
+    std::uint32_t load_end = 0;
+    for (const OperationRow& each : load_)
+      load_end = std::max(load_end, each.completed() ? each.complete : each.invoke);
+    NodeId server = kNoNode;  // It gave the latest answer.
+    bool is_server_asked = true;
     for (const auto& [position, operation] : events) {
       const Duration passed = history_.time(position) - now.real;
       now.real += passed;
-      if (open > 0 || passed <= kPauseMax) now.asked += passed - waits_.within(now.real - passed, now.real);
+      // After the load, the examiner may wait long for standbys alone, whose refusals show no outage.
+      const bool is_asked = is_server_asked || position <= load_end;
+      if (is_asked && (open > 0 || passed <= kPauseMax))
+        now.asked += passed - waits_.within(now.real - passed, now.real);
       open += position == operation->invoke ? 1 : -1;
       const std::int64_t process = history_.process(position).value();
       processes_.try_emplace(process, begin_at(now));
       last_event[process] = now;
       const NodeId node = node_of(history_, *operation);
       if (node != kNoNode) nodes_.try_emplace(node, begin_at(begin));
+      if (is_served(history_, position)) {
+        server = node;
+        is_server_asked = server == kNoNode;
+      } else if (node == server || node == kNoNode) {
+        is_server_asked = true;
+      }
       if (history_.type(position) == OpType::kOk) succeed(position, *operation, now);
     }
     gap_.end_at(now, std::nullopt);

@@ -1,5 +1,6 @@
 // Whether somebody is served again when no fault is in force, and what each fault did to the service.
 
+#include "checkers/final_reads.h"
 #include "checkers/simple/availability.h"
 #include "checkers/simple/outages.h"
 #include "common/history.h"
@@ -47,6 +48,7 @@ class Timeline {
     op.key = "x";
     op.node = NodeId(node);
     op.type = OpType::kInvoke;
+    if (is_examiner_) op.extra[std::string(kExaminerMark)] = true;
     add(at, op);
     op.type = outcome;
     op.error = std::move(error);
@@ -55,6 +57,7 @@ class Timeline {
 
   /// Of the operations that are told from now on.
   void kind(std::string f) { f_ = std::move(f); }
+  void end_load() { is_examiner_ = true; }
   void probe(std::int64_t from, std::int64_t to, const Value& value, OpType outcome, std::string error = {}) {
     nemesis(from, "recovery-probe", OpType::kInvoke, value);
     nemesis(to, "recovery-probe", outcome, value).error = std::move(error);
@@ -85,6 +88,7 @@ class Timeline {
   History events_;
   std::string f_ = "read";
   std::int64_t next_process_ = 0;
+  bool is_examiner_ = false;
 };
 
 constexpr OpType kOk = OpType::kOk;
@@ -296,6 +300,20 @@ TEST(Recovery, TheLongestGapLeavesOutTimeInWhichNobodyAsked) {
   told.ask(20, 30, kFail, "refused");
   told.ask(9'000, 9'300, kOk);
   EXPECT_THAT(told.judge().why, HasSubstr("the longest gap between successes was 0.320 s"));
+}
+
+TEST(Recovery, TheLongestGapLeavesOutTimeAfterTheLoadInWhichOnlyStandbysWereAsked) {
+  Timeline told;
+  told.asks(0, 1'000, kOk);
+  told.asks(1'000, 2'900, kFail, "not_leader", 100, 2);
+  told.asks(2'900, 4'000, kOk);
+  told.end_load();
+  told.asks(4'000, 64'000, kFail, "not_leader", 100, 2);
+  told.ask(64'000, 64'001, kOk);
+  EXPECT_THAT(told.judge(100).why, HasSubstr("the longest gap between successes was 2.000 s"));
+  told.asks(64'100, 69'000, kFail, "refused");
+  told.ask(69'099, 69'100, kOk);
+  EXPECT_THAT(told.judge(100).why, HasSubstr("the longest gap between successes was 5.000 s"));
 }
 
 TEST(Recovery, WhomSomebodyOutsideHasKilledIsAFault) {
