@@ -29,7 +29,8 @@ std::string round_line(const report::RoundResult& round, std::optional<Duration>
 std::vector<std::string> RoundLines::take(const RunProgress& progress) {
   // The history is read whole each time. A long one then gets at most a twentieth of one processor.
   constexpr std::int64_t kRestFactor = 20;
-  const bool is_last = progress.phase > RunPhase::kHealing;
+  // The examiner may still be waiting for a node during the final reads, which is part of the last recovery.
+  const bool is_last = progress.phase == RunPhase::kDone;
   const MonotonicTime began = os::monotonic_now();
   if (is_done_ || (!is_last && (progress.faults_asked <= faults_read_ || began < rests_until_))) return {};
   faults_read_ = progress.faults_asked;

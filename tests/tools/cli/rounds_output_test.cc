@@ -1,10 +1,14 @@
 // The table of rounds in the terminal, in JUnit and in the report.
 
+#include "checkers/formats/jsonl.h"
 #include "controller/report/report.h"
 #include "controller/report/round_table.h"
 #include "controller/results/command_result.h"
 #include "controller/results/summary.h"
+#include "controller/store/store.h"
+#include "os/files.h"
 #include "tests/controller/report/sample_rounds.h"
+#include "tests/support/program.h"
 #include "tools/cli/brief_text.h"
 #include "tools/cli/round_lines.h"
 #include "tools/cli/rounds_text.h"
@@ -85,6 +89,41 @@ TEST(RoundsOutput, ALineCallsNoWriteWrongBeforeTheVerdict) {
       round_line(round, seconds(170)),
       ::testing::MatchesRegex("round 1 +pause db +99% served +recovered in 0.4 s +3 min left +3 writes "
                               "still in doubt"));
+}
+
+TEST(RoundsOutput, TheLineOfTheLastRoundWaitsForTheExaminer) {
+  const test::TemporaryDirectory folder;
+  const std::filesystem::path run = folder.path();
+  report::RunInfo info;
+  info.nodes = 3;
+  ASSERT_TRUE(report::RunDirectory(run, "run").write_run_info(info).ok());
+  History history;
+  const auto add = [&](Op op, std::int64_t from_ms, std::int64_t to_ms) {
+    for (const std::int64_t time_ms : {from_ms, to_ms}) {
+      op.type = time_ms == from_ms ? OpType::kInvoke : OpType::kOk;
+      op.time = milliseconds(time_ms);
+      op.index = std::ssize(history);
+      history.push_back(op);
+    }
+    ASSERT_TRUE(
+        os::replace_file(run / report::file_names::kHistory, print_jsonl(history), os::Durable::kNo).ok());
+  };
+  const Value fault = Value::Map{{"fault", 1}, {"kind", "pause"}, {"nodes", Value::List{"n1"}}};
+  add(make_op(kNemesisProcess, "start-pause", {}, fault), 1'000, 1'001);
+  add(make_op(kNemesisProcess, "stop-pause", {}, fault), 1'999, 2'000);
+  add(make_op(ProcessId(0), "read", "x"), 2'001, 2'002);
+  const Plan plan;
+  RoundLines lines(plan, run);
+  RunProgress progress;
+  progress.faults_asked = 1;
+  for (const RunPhase phase : {RunPhase::kConverging, RunPhase::kFinalReads}) {
+    progress.phase = phase;
+    EXPECT_THAT(lines.take(progress), ::testing::IsEmpty());
+  }
+  add(make_op(kNemesisProcess, "recovery-probe", {}, Value::Map{{"probe", 1}, {"node", "n1"}}), 3'000,
+      26'800);
+  progress.phase = RunPhase::kDone;
+  EXPECT_THAT(lines.take(progress), ::testing::ElementsAre(HasSubstr("recovered in 24.8 s")));
 }
 
 TEST(RoundsOutput, TheCommandForARoundKeepsWhatWasTypedButForTheChoiceAndTheFiles) {
