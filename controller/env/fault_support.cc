@@ -118,6 +118,8 @@ std::map<std::string, FaultSupport::Kind> FaultSupport::kinds_for_users() const 
     const auto whole = named.find(part.first);
     if (own == kinds.end() || own->second.available || whole == named.end() || !whole->second.available)
       continue;
+    // Its own detail already says that it has only one shape.
+    if (whole->second.shapes.size() == 1) continue;
     std::string& detail = whole->second.detail;
     detail += fmt::format("{}not with {}: {}", detail.empty() ? "" : "; ", part.second, own->second.detail);
   }
@@ -156,7 +158,11 @@ void FaultSupport::leave_out_impossible(Plan& plan) const {
   if (!plan.random_faults) return;
   const bool can_listen = file_calls.ok() && os::variable(os::kFileCallsVariable) != "off";
   leave_out_shapes(*plan.random_faults, plan.nodes, [&](const FaultRequest& request) {
-    return check(request.fault, request.shape).ok() && (can_listen || !needs_file_calls(request));
+    const auto spec = example(request.fault, request.shape);
+    const auto kind = spec ? kinds.find(agents_kind(*spec)) : kinds.end();
+    const bool is_named =
+        kind == kinds.end() || !kind->second.is_only_by_name || kind->first == request.fault;
+    return is_named && check(request.fault, request.shape).ok() && (can_listen || !needs_file_calls(request));
   });
 }
 
@@ -283,7 +289,7 @@ std::string left_out_text(const Plan& plan) {
   std::vector<std::string> names;
   for (const auto& [kind, shape] : plan.random_faults->left_out)
     names.push_back(fmt::format("{} {}", kind, shape));
-  return fmt::format("random faults leave out {}, which cannot be injected here", fmt::join(names, ", "));
+  return fmt::format("random faults leave out {}, which they cannot inject here", fmt::join(names, ", "));
 }
 
 bool may_lose_power(const Plan& plan) {

@@ -17,6 +17,8 @@ struct FaultSupport {
     bool available = false;
     std::string detail;               ///< why not, or why only in part
     std::vector<std::string> shapes;  ///< those it can do; empty: all
+    /// Random faults of another kind, such as `gray`, leave out the shapes that come down to it.
+    bool is_only_by_name = false;
   };
   std::map<std::string, Kind, std::less<>> kinds;  ///< by the name of the fault in a plan
   /// The kinds that differ for a static or Go program, which the agent traces.
@@ -68,7 +70,7 @@ struct FaultSupport {
 /// libordeal_shim.so.
 [[nodiscard]] bool strikes_programs(const Plan& plan);
 
-/// "random faults leave out clock fast, clock slow, which cannot be injected here". Empty: they draw all.
+/// "random faults leave out clock fast, clock slow, which they cannot inject here". Empty: they draw all.
 [[nodiscard]] std::string left_out_text(const Plan& plan);
 
 [[nodiscard]] bool may_lose_power(const Plan& plan);

@@ -7,6 +7,7 @@
 #include "nemesis/agent/metrics.h"
 #include "nemesis/agent/packet_filter.h"
 #include "nemesis/agent/probe_port.h"
+#include "nemesis/agent/proxy_bypass.h"
 #include "nemesis/agent/routes.h"
 #include "nemesis/agent/service.h"
 #include "nemesis/agent/ssh_rules.h"
@@ -235,6 +236,11 @@ Status run_agent(const Options& options) {
     return usable;
   if (Status safe = protect_machine(options, capabilities); !safe) return safe;
   if (Status confined = confine(options, options.peers); !confined) return confined;
+  const std::vector<Family> bypassing = options.bypasses_proxy && !options.only_target
+                                            ? filtered_families(capabilities)
+                                            : std::vector<Family>();
+  if (Status bypassed = bypass_proxy(bypassing, options.agent_port(), options.probe_port); !bypassed)
+    spdlog::warn("a sidecar proxy could take the connections to this agent: {}", bypassed.error().message);
   auto guardian = Guardian::start(mechanisms);
   if (!guardian) return guardian.error();
   Running running(options, std::move(*token), capabilities, metrics, mechanisms, *calls,
@@ -243,6 +249,8 @@ Status run_agent(const Options& options) {
   if (!options.pid_file.empty()) calls->start(options.pid_file, capabilities.file_calls());
   Status ended = running.run(options);
   calls->stop();
+  // Ignored: the rules affect only ports on which nobody listens any more.
+  static_cast<void>(end_proxy_bypass(bypassing).ok());
   return ended;
 }
 

@@ -1,9 +1,8 @@
 #pragma once
-// A replica that limps, with all processes that it has started: in each tenth of a second it runs until it
-// has used its share of one processor, and stands still for the rest. What a processor quota of the kernel
-// does, without a control group, which would outlive a killed agent.
+// Holds a replica and all processes that it has started to a CpuQuota, with SIGSTOP and SIGCONT.
 
 #include "common/time.h"
+#include "nemesis/agent/cpu_quota.h"
 #include "nemesis/agent/replica.h"
 
 #include <condition_variable>
@@ -25,12 +24,8 @@ class CpuLimiter {
   /// The replica runs again when this returns.
   void stop();
 
-  struct Seen {
-    std::uint64_t periods = 0;
-    std::uint64_t held = 0;          ///< of these, in which it had to stand still
-    std::int64_t used_permille = 0;  ///< of one processor, since start()
-  };
-  [[nodiscard]] Seen seen() const;
+  /// Since start().
+  [[nodiscard]] Throttling seen() const;
 
  private:
   void run(std::uint32_t share);
@@ -42,9 +37,7 @@ class CpuLimiter {
   mutable std::mutex mutex_;  ///< guards the rest
   std::condition_variable wake_;
   bool stopping_ = false;
-  Seen seen_;
-  Duration used_;
-  Duration passed_;
+  Throttling seen_;
 };
 
 }  // namespace ordeal::agent

@@ -47,8 +47,8 @@ int run_program(int argc, char** argv) {
   constexpr int kToAgent = os::kChannel;
   if (argc == 2 && std::string_view(argv[1]) == kEngineArgument) return run_packet_engine(kToAgent);
   if (argc == 2 && std::string_view(argv[1]) == kHolderArgument) return run_holder(kToAgent);
-  if (argc == 4 && std::string_view(argv[1]) == kTracerArgument)
-    return run_tracer(argv[2], argv[3], kToAgent);
+  if (const auto reach = argc == 4 ? tracer_reach_of(argv[1]) : std::nullopt)
+    return run_tracer(*reach, argv[2], argv[3], kToAgent);
   const auto parsed = parse_options(argc, argv);
   if (!parsed) return fail(parsed.error());
   if (parsed->done) return 0;

@@ -64,12 +64,8 @@ std::unique_ptr<Mechanism> make_partitions(const Options& options, const Capabil
       others_than(options.node, options.peers), std::move(possible), metrics);
 }
 
-std::string agent_port(const Options& options) {
-  return options.listen.substr(options.listen.rfind(':') + 1);
-}
-
 RemoteRuleSettings remote_rule_settings(const Options& options, const Capabilities& capabilities) {
-  return {agent_port(options), options.probe_port, capabilities.has(kPacketQueue)};
+  return {options.agent_port(), options.probe_port, capabilities.has(kPacketQueue)};
 }
 
 std::unique_ptr<Mechanism> make_remote_cuts(const Options& options, const Capabilities& capabilities,
@@ -108,9 +104,10 @@ std::unique_ptr<Mechanism> make_message_faults(const Options& options, const Cap
     possible =
         Error{ErrorCode::kUnsupported, "it needs iptables, and Ordeal has to use nftables on this machine"};
   std::vector<Family> families = possible ? filtered_families(capabilities) : std::vector<Family>();
+  auto site = options.bypasses_proxy ? MessageFaults::Site::kPod : MessageFaults::Site::kOwnNetwork;
+  if (capabilities.is_whole_machine || !options.ssh_ports.empty()) site = MessageFaults::Site::kWholeMachine;
   return std::make_unique<MessageFaults>(std::move(families), remote_rule_settings(options, capabilities),
-                                         std::move(possible),
-                                         capabilities.is_whole_machine || !options.ssh_ports.empty());
+                                         std::move(possible), site);
 }
 
 std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Capabilities& capabilities) {
@@ -121,7 +118,7 @@ std::unique_ptr<Mechanism> make_request_resets(const Options& options, const Cap
   if (capabilities.uses_nft)
     possible = Error{ErrorCode::kUnsupported,
                      "it needs the string match of iptables, and Ordeal has to use nftables on this machine"};
-  auto resets = std::make_unique<RequestResets>(options.peers, options.clients, agent_port(options),
+  auto resets = std::make_unique<RequestResets>(options.peers, options.clients, options.agent_port(),
                                                 needed_families(options, capabilities), std::move(possible));
   if (!options.ssh_ports.empty()) resets->limit_to_ports_of(Replica(options.pid_file));
   return resets;
@@ -160,7 +157,7 @@ Silence make_silence(const Options& options, const Capabilities& capabilities) {
   if (!std::ranges::all_of(families, [&](Family family) { return capabilities.has(filter_name(family)); }))
     return {};
   return Silence(
-      {std::move(families), capabilities.has(kKernelExpiry), agent_port(options), options.probe_port});
+      {std::move(families), capabilities.has(kKernelExpiry), options.agent_port(), options.probe_port});
 }
 
 /// For a message: "partition, kill or pause".
@@ -197,14 +194,14 @@ Mechanisms make_mechanisms(const Options& options, const Capabilities& capabilit
                            const std::shared_ptr<FileCallListener>& calls) {
   Mechanisms all;
   if (options.only_target) {
-    all.push_back(std::make_unique<TargetFaults>(options.target));
+    all.push_back(std::make_unique<TargetFaults>(options.target, options.state));
     return all;
   }
   all.push_back(make_partitions(options, capabilities, metrics));
   all.push_back(make_links(options, capabilities));
   // An agent that runs, beside a node that our supervisor has not started.
   if (!options.listen.empty() && options.pid_file.empty()) {
-    all.push_back(std::make_unique<TargetFaults>(options.target));
+    all.push_back(std::make_unique<TargetFaults>(options.target, options.state));
   } else {
     const Status shim = find_shim(options);
     const Replica replica(options.pid_file);

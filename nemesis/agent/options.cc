@@ -63,6 +63,8 @@ void add_network_options(CLI::App& app, Options& options) {
   app.add_flag("--unnamed", options.is_unnamed,
                "Learn from the controller which of the peers this node is, and what it may connect to.")
       ->needs(confines);
+  app.add_flag("--bypass-proxy", options.bypasses_proxy,
+               "Keep the agent's TCP ports from being redirected to a sidecar proxy, as in a service mesh.");
   auto* own = app.add_flag("--own-network", options.own_network,
                            "Use tc for packet faults if the kernel lacks NFQUEUE. The network namespace must "
                            "end with the run, because the queues of tc outlive an agent.");
@@ -110,8 +112,8 @@ Result<ParsedOptions> parse_options(int argc, const char* const* argv) {
                  "Find the node through this pid file, which ordeal-node --supervised writes.");
   pid_t target = 0;
   app.add_option("--target-pid", target,
-                 "Pause and kill this process directly, using ptrace. For programs that run without Ordeal's "
-                 "supervisor.")
+                 "Inject faults into this process and its descendants with ptrace. For programs that run "
+                 "without Ordeal's supervisor.")
       ->check(CLI::Range(1, INT32_MAX))
       ->excludes("--pid-file");
   app.add_flag("--only-target", options.only_target,

@@ -43,9 +43,12 @@ struct Options {
   bool whole_machine = false;  ///< they are those of an agent with `ssh_ports`
   bool own_network = false;    ///< its network namespace ends with the run, and so do the queues of tc
   bool prefers_tc = false;
-  bool is_guest = false;       ///< the kernel is known to have everything, and trials are slow
-  Duration alone_max;          ///< ends after so long without a request; 0: never
+  bool bypasses_proxy = false;  ///< a sidecar's rules must not redirect the agents' ports
+  bool is_guest = false;        ///< the kernel is known to have everything, and trials are slow
+  Duration alone_max;           ///< ends after so long without a request; 0: never
   Duration first_request_max;  ///< ends if the first request takes longer to come; 0: only `alone_max` counts
+
+  [[nodiscard]] std::string agent_port() const { return listen.substr(listen.rfind(':') + 1); }
 };
 
 struct ParsedOptions {

@@ -6,6 +6,7 @@
 
 #include "nemesis/agent/calls/listener.h"
 #include "nemesis/agent/mechanism.h"
+#include "nemesis/agent/recorded_faults.h"
 #include "nemesis/agent/replica.h"
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/trace/tracer_process.h"
@@ -47,20 +48,6 @@ class ProgramFaults : public Mechanism {
   [[nodiscard]] bool may_strike_late(std::string_view) const override { return false; }
 
  private:
-  /// What the program had met when the fault began.
-  struct Before {
-    std::uint64_t wall_reads = 0;
-    std::uint64_t steady_reads = 0;
-    std::uint64_t syncs = 0;
-    std::uint64_t refusals = 0;
-    std::uint64_t sync_delay_ns = 0;
-    MonotonicTime at = {};
-    bool served = false;  ///< since then a serving process has read the false clock; stays true
-  };
-  [[nodiscard]] static Before count(const shim::Record& record);
-  [[nodiscard]] FaultSeen look(const WantedFault& fault, const shim::Record& record);
-  /// Whether the processes that serve have the false time, and not only others beside them.
-  [[nodiscard]] Status check_servers(const shim::Readers& readers, Before& before) const;
   /// Has a tracer follow the record for a program that the library does not reach.
   [[nodiscard]] Status trace(const std::vector<WantedFault>& faults);
 
@@ -71,9 +58,9 @@ class ProgramFaults : public Mechanism {
   Status possible_;
   std::optional<ShimRecord> record_;  ///< since the first fault
   TracerProcess tracer_;
-  std::vector<WantedFault> wanted_;       ///< of the library or the tracer
-  std::vector<WantedFault> of_calls_;     ///< of the listener
-  std::map<std::string, Before> before_;  ///< by fault
+  std::vector<WantedFault> wanted_;    ///< of the library or the tracer
+  std::vector<WantedFault> of_calls_;  ///< of the listener
+  ProgramEvidence evidence_;
 };
 
 }  // namespace ordeal::agent

@@ -63,17 +63,6 @@ Duration least_grace(const std::vector<WantedFault>& faults) {
   return milliseconds(least.value_or(0));
 }
 
-/// The least that any fault leaves it, in millionths; 0: none is there.
-std::uint32_t least_share(const std::vector<WantedFault>& faults) {
-  std::int64_t least = 0;
-  for (const WantedFault& fault : faults) {
-    if (fault.body.kind != kCpu) continue;
-    const std::int64_t share = fault.number_or(kShare, 0);
-    least = least == 0 ? share : std::min(least, share);
-  }
-  return static_cast<std::uint32_t>(least);
-}
-
 ProcessRef read_process(JsonObject& object, const std::string& name) {
   return {static_cast<pid_t>(object.integer(name + "_pid", 0, INT32_MAX)),
           static_cast<std::uint64_t>(object.integer(name + "_start_ticks", 0, INT64_MAX))};
@@ -98,6 +87,28 @@ ReplicaTarget replica_target(const std::vector<WantedFault>& faults) {
   if (std::any_of(faults.begin(), faults.end(), is_kill)) return ReplicaTarget::kDead;
   return std::any_of(faults.begin(), faults.end(), is_pause) ? ReplicaTarget::kStopped
                                                              : ReplicaTarget::kRunning;
+}
+
+std::uint32_t least_share(const std::vector<WantedFault>& faults) {
+  std::int64_t least = 0;
+  for (const WantedFault& fault : faults) {
+    if (fault.body.kind != kCpu) continue;
+    const std::int64_t share = fault.number_or(kShare, 0);
+    least = least == 0 ? share : std::min(least, share);
+  }
+  return static_cast<std::uint32_t>(least);
+}
+
+boost::json::object read_cpu(JsonObject& body) {
+  return {{kShare, body.integer(kShare, 1000, 1'000'000)}};
+}
+
+FaultSeen throttling_seen(const Throttling& limited) {
+  return {limited.periods > 0 ? Status() : Status(not_seen("the replica has not been throttled yet")),
+          {{"periods", limited.periods},
+           {"held", limited.held},
+           {"used_percent", limited.used_permille / 10},
+           {"used_permille", limited.used_permille}}};
 }
 
 std::vector<ReplicaAction> plan_actions(ReplicaTarget in_force, ReplicaTarget wanted) {
@@ -134,8 +145,7 @@ boost::json::object ReplicaFaults::read(std::string_view kind, JsonObject& body)
     return members;
   }
   if (kind == kPower) return read_power(body);
-  if (kind != kCpu) return {};
-  return {{kShare, body.integer(kShare, 1000, 1'000'000)}};
+  return kind == kCpu ? read_cpu(body) : boost::json::object();
 }
 
 Status ReplicaFaults::check(const WantedFault& fault, const std::vector<WantedFault>& others) const {
@@ -307,13 +317,7 @@ Result<std::map<std::string, FaultSeen>> ReplicaFaults::observe() {
   std::map<std::string, FaultSeen> seen;
   for (const WantedFault& fault : wanted_) {
     if (fault.body.kind == kCpu) {
-      const CpuLimiter::Seen limited = limiter_.seen();
-      seen[fault.id] = {
-          limited.periods > 0 ? Status() : Status(not_seen("the replica has not been throttled yet")),
-          {{"periods", limited.periods},
-           {"held", limited.held},
-           {"used_percent", limited.used_permille / 10},
-           {"used_permille", limited.used_permille}}};
+      seen[fault.id] = throttling_seen(limiter_.seen());
       continue;
     }
     seen[fault.id] = {replica ? check_seen(is_kill(fault), *replica, in_force_) : replica.error(), {}};

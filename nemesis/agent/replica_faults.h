@@ -18,6 +18,11 @@ enum class ReplicaTarget : std::uint8_t { kRunning, kStopped, kDead };
 /// What these faults together want of the replica. A shortage of processor wants it to run.
 [[nodiscard]] ReplicaTarget replica_target(const std::vector<WantedFault>& faults);
 
+/// The least share of a processor that any fault leaves, in millionths. 0: none limits it.
+[[nodiscard]] std::uint32_t least_share(const std::vector<WantedFault>& faults);
+[[nodiscard]] boost::json::object read_cpu(JsonObject& body);
+[[nodiscard]] FaultSeen throttling_seen(const Throttling& limited);
+
 enum class ReplicaAction : std::uint8_t { kStart, kContinue, kStop, kKill };
 /// From one to the other, in order: a dead replica is let go before it is struck again.
 [[nodiscard]] std::vector<ReplicaAction> plan_actions(ReplicaTarget in_force, ReplicaTarget wanted);

@@ -78,4 +78,15 @@ void ShimRecord::set_disk(const shim::Disk& disk, const std::string& folder) {
   });
 }
 
+void ShimRecord::set_cpu(const shim::Cpu& cpu) {
+  change_record(*record_, [&] { record_->cpu = cpu; });
+}
+
+void ShimRecord::add_throttling(const Throttling& before, const Throttling& now) {
+  if (now.periods == before.periods) return;
+  record_->cpu_used_permille = now.used_permille;
+  record_->cpu_periods_held += now.held - before.held;
+  record_->cpu_periods += now.periods - before.periods;
+}
+
 }  // namespace ordeal::agent

@@ -3,6 +3,7 @@
 
 #include "common/result.h"
 #include "common/time.h"
+#include "nemesis/agent/cpu_quota.h"
 #include "nemesis/shim/record.h"
 
 #include <memory>
@@ -44,6 +45,13 @@ class ShimRecord {
   void set_clocks(const WantedClocks& wanted, MonotonicTime now);
   /// `folder`: on the disk that is struck.
   void set_disk(const shim::Disk& disk, const std::string& folder);
+  void set_cpu(const shim::Cpu& cpu);
+  void forget_throttling() { record_->cpu_periods = record_->cpu_periods_held = 0; }
+  /// Adds what a tracer's quota has seen since `before`.
+  void add_throttling(const Throttling& before, const Throttling& now);
+  [[nodiscard]] Throttling throttling() const {
+    return {record_->cpu_periods, record_->cpu_periods_held, record_->cpu_used_permille};
+  }
 
  private:
   explicit ShimRecord(std::shared_ptr<shim::Record> record) : record_(std::move(record)) {}

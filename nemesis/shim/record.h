@@ -32,6 +32,12 @@ struct Disk {
   std::uint8_t read_fails = 0;  ///< with EIO
 };
 
+/// Only a tracer heeds it.
+struct Cpu {
+  std::int64_t until = 0;
+  std::uint32_t share_ppm = 0;
+};
+
 /// What the program got to see. Written by it, and only grows, but for the last errors.
 struct Evidence {
   std::atomic<std::uint64_t> wall_reads;    ///< that were false
@@ -79,6 +85,10 @@ struct Record {
   std::atomic<std::uint64_t> written[kWrittenFilesMax];  ///< see durable_size.h
   Readers wall_readers;
   Readers steady_readers;
+  Cpu cpu;
+  std::atomic<std::uint64_t> cpu_periods;
+  std::atomic<std::uint64_t> cpu_periods_held;
+  std::atomic<std::int64_t> cpu_used_permille;
 };
 
 static_assert(std::atomic<std::uint64_t>::is_always_lock_free, "two processes share the record");

@@ -58,3 +58,42 @@ cut_from_redis() {
   says 'so do its health probes'
   no_agent_runs
 }
+
+# A sidecar proxy takes all TCP by NAT rules. Each fault must reach the service, and none may cut off an agent.
+behind_sidecar() {
+  start_front
+  k create configmap mesh --from-file="$tests/mesh"
+  k patch deployment front --patch-file "$tests/mesh/sidecar.yaml"
+  k rollout status deployment/front --timeout=180s
+  eventually no_pod_stops
+  local fault error
+  while IFS='|' read -r fault error; do
+    web_plan 5s "at: 1s, for: 3s, fault: $fault, target: all"
+    verdict_is 0 "${front[@]}"
+    all_verified 1
+    grep -qE "\"error\":\"($error)" store/latest/history.jsonl
+  done << 'FAULTS'
+partition, to: service/redis|HTTP status 503
+partition, to: service/redis, reject: true|HTTP status 503
+packets, shape: delay, delay: 2s, to: service/redis|HTTP status 503
+dns, shape: fail|HTTP status 503
+partition, to: clients|timeout
+packets, shape: loss, share: 100%, to: clients|timeout
+request, shape: status, status: 502, to: clients|HTTP status 502
+request, shape: lose-reply, to: clients|Failure when receiving
+FAULTS
+  web_plan 5s 'at: 1s, for: 2s, fault: request, shape: lose-reply, target: all, to: service/redis'
+  run 2 "${front[@]}"
+  says 'a sidecar proxy takes this pod.s outgoing connections'
+
+  # Here Redis is a node too, so these are faults between nodes.
+  k label pods --all tier=all
+  mkdir both
+  printf 'version: 1\nname: both\nentry: [front]\noptions: {port: 8080}\n' > both/system.yaml
+  for fault in 'partition, shape: isolate-one' 'packets, shape: loss, share: 100%'; do
+    web_plan 5s "at: 1s, for: 2s, fault: $fault, target: redis"
+    verdict_is 0 --system both -l tier=all --plan plan.yaml
+    all_verified 1
+    grep -q 'HTTP status 503' store/latest/history.jsonl
+  done
+}

@@ -157,8 +157,8 @@ release_attached() {
   accused 'PodDisruptionBudget web needs all 2 pods' "${own[@]}"
 }
 
-# The shape that an operator gives a database: pods that a custom resource owns.
-operator_pods() {
+# A custom resource, as an operator has one to own its pods.
+create_store() {
   kubectl apply -f - << 'YAML'
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -171,9 +171,16 @@ spec:
 YAML
   kubectl wait crd/stores.lab.example --for=condition=Established
   printf 'apiVersion: lab.example/v1\nkind: Store\nmetadata: {name: db}\n' | k create -f -
+}
+owner_of_store() {
+  k get store db -o jsonpath='{"{"}"apiVersion": "lab.example/v1", "kind": "Store", "name": "db", "controller": true, "uid": "{.metadata.uid}"{"}"}'
+}
+
+# The shape that an operator gives a database: pods that a custom resource owns.
+operator_pods() {
+  create_store
   as_restricted_admin
-  local uid n
-  uid=$(k get store db -o jsonpath='{.metadata.uid}')
+  local n
   for n in 1 2; do
     cat << YAML
 ---
@@ -182,7 +189,7 @@ kind: Pod
 metadata:
   name: db-$n
   labels: {store: db}
-  ownerReferences: [{apiVersion: lab.example/v1, kind: Store, name: db, uid: $uid, controller: true}]
+  ownerReferences: [$(owner_of_store)]
 spec:
   terminationGracePeriodSeconds: 2
   containers:

@@ -1,5 +1,6 @@
 #include "nemesis/agent/messages/message_faults.h"
 
+#include "nemesis/agent/proxy_bypass.h"
 #include "os/files.h"
 
 #include <algorithm>
@@ -8,13 +9,23 @@
 namespace ordeal::agent {
 
 MessageFaults::MessageFaults(std::vector<Family> families, RemoteRuleSettings settings, Status possible,
-                             bool whole_machine)
+                             Site site)
     : chains_({"mangle", {{"ORDEAL_MESSAGES_IN", "INPUT"}, {"ORDEAL_MESSAGES_OUT", "OUTPUT"}}},
               std::move(families), std::move(settings)),
+      site_(site),
       possible_(std::move(possible)),
-      lookups_possible_(whole_machine
+      lookups_possible_(site == Site::kWholeMachine
                             ? Error{ErrorCode::kUnsupported, "it would fail the lookups of the whole machine"}
                             : possible_) {}
+
+Status MessageFaults::check(const WantedFault& fault, const std::vector<WantedFault>&) const {
+  const bool is_outgoing = fault.body.kind == "request" && !MessageRule(fault.body.members).of_clients;
+  if (site_ != Site::kPod || !is_outgoing || !has_proxy_rules()) return {};
+  return Error{
+      ErrorCode::kUnsupported,
+      "a sidecar proxy takes this pod's outgoing connections, so the fault would meet each request twice. "
+      "Aim it at the server instead, with `to: clients`"};
+}
 
 Status MessageFaults::set(const std::vector<WantedFault>& faults, const Guard& guard) {
   wanted_ = faults;

@@ -9,10 +9,11 @@ namespace ordeal::agent {
 
 class MessageFaults : public Mechanism {
  public:
-  /// `possible`: why this machine cannot, if it cannot. On a `whole_machine`, other programs look up names
-  /// too.
-  MessageFaults(std::vector<Family> families, RemoteRuleSettings settings, Status possible,
-                bool whole_machine);
+  /// On a whole machine, other programs look up names too. A pod may have a sidecar proxy.
+  enum class Site : std::uint8_t { kOwnNetwork, kWholeMachine, kPod };
+
+  /// `possible`: why this machine cannot, if it cannot.
+  MessageFaults(std::vector<Family> families, RemoteRuleSettings settings, Status possible, Site site);
 
   [[nodiscard]] std::string_view name() const override { return "messages"; }
   [[nodiscard]] std::vector<FaultKind> kinds() const override {
@@ -21,6 +22,7 @@ class MessageFaults : public Mechanism {
   [[nodiscard]] boost::json::object read(std::string_view kind, JsonObject& body) const override {
     return read_message_fault(kind == "dns", body);
   }
+  [[nodiscard]] Status check(const WantedFault& fault, const std::vector<WantedFault>&) const override;
   [[nodiscard]] Status set(const std::vector<WantedFault>& faults, const Guard& guard) override;
   [[nodiscard]] Result<std::map<std::string, FaultSeen>> observe() override;
   [[nodiscard]] Status undo(std::string_view what) const override {
@@ -29,6 +31,7 @@ class MessageFaults : public Mechanism {
 
  private:
   RemoteChains chains_;
+  Site site_;
   Status possible_;
   Status lookups_possible_;
   std::unique_ptr<MessageEngine> engine_;  ///< from the first fault on

@@ -31,9 +31,8 @@ class RemoteRuleWriter {
                                    rule.fault, target(rule.action, false)));
     }
     lines_.emplace_back(incoming_ ? "-i lo -j RETURN" : "-o lo -j RETURN");
-    spare_own_ports(settings_.agent_port);
-    spare_own_ports(fmt::format("{}:{}", std::min(probe_port + 1, UINT16_MAX),
-                                std::min(probe_port + kExtraAgentsMax, UINT16_MAX)));
+    for (const std::string& ports : ports_of_agents(settings_.agent_port, settings_.probe_port))
+      spare_own_ports(ports);
     // A partition between nodes acts at the receiver, whether it drops or rejects.
     if (incoming_) add_scope(rules, RemoteRule::Scope::kPeers);
     lines_.push_back(fmt::format("-p udp --dport {} -j RETURN", probe_port));
@@ -97,6 +96,11 @@ class RemoteRuleWriter {
 };
 
 }  // namespace
+
+std::array<std::string, 2> ports_of_agents(std::string_view agent_port, std::uint16_t probe_port) {
+  return {std::string(agent_port), fmt::format("{}:{}", std::min(probe_port + 1, UINT16_MAX),
+                                               std::min(probe_port + kExtraAgentsMax, UINT16_MAX))};
+}
 
 std::vector<std::string> remote_rules_text(Family family, Direction direction,
                                            const RemoteRuleSettings& settings,

@@ -16,10 +16,12 @@
 #include "nemesis/agent/json.h"
 #include "nemesis/agent/peers.h"
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace ordeal::agent {
@@ -44,6 +46,10 @@ struct RemoteRuleSettings {
 };
 
 enum class Direction : std::uint8_t { kIncoming, kOutgoing };
+
+/// The TCP ports of this agent and of those beside it, each as iptables takes a port or a range.
+[[nodiscard]] std::array<std::string, 2> ports_of_agents(std::string_view agent_port,
+                                                         std::uint16_t probe_port);
 
 /// The arguments of each rule of one chain, in order. A rule that counts the system's packets has the
 /// comment of its fault. Empty: no fault has an address in this family.

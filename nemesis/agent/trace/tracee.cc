@@ -1,6 +1,7 @@
 #include "nemesis/agent/trace/tracee.h"
 
 #include "nemesis/agent/proc.h"
+#include "nemesis/agent/trace/vdso.h"
 #include "nemesis/shim/deadlines.h"
 #include "os/clocks.h"
 #include "os/fd.h"
@@ -21,12 +22,14 @@
 #include <cstring>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace ordeal::agent {
 namespace {
 
 constexpr std::uintptr_t kTraceOptions = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE;
+constexpr std::uintptr_t kChildOptions = PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
 constexpr int kCallStop = SIGTRAP | 0x80;
 constexpr Duration kHoldLimit = seconds(2);
 constexpr int kStillAttemptsMax = 200;
@@ -110,209 +113,245 @@ std::vector<std::uint64_t> interrupted_addresses([[maybe_unused]] pid_t thread,
   return addresses;
 }
 
-}  // namespace
-
-Status Tracee::seize() {
-  for (bool found = true; found;) {
-    found = false;
-    if (Status seized = seize_new_threads(found); !seized) return seized;
-  }
-  if (!threads_.empty()) return {};
-  return Error{ErrorCode::kNotFound, fmt::format("process {} is gone", process_)};
-}
-
-/// A thread may start another while we look: those of threads that we hold are ours from their beginning.
-Status Tracee::seize_new_threads(bool& found) {
-  for (const pid_t thread : threads_of(process_)) {
-    if (threads_.contains(thread)) continue;
-    if (call_ptrace(PTRACE_SEIZE, thread, 0, kTraceOptions) != 0) {
-      if (errno == ESRCH || !threads_.empty()) continue;
-      return Error{ErrorCode::kUnsupported,
-                   fmt::format("not permitted to trace the node's program: {}. The agent needs "
-                               "CAP_SYS_PTRACE, and no debugger may be attached",
-                               std::strerror(errno))};
-    }
-    // It stops once, and goes on with its calls looked at.
-    call_ptrace(PTRACE_INTERRUPT, thread, 0, 0);
-    threads_.insert(thread);
-    found = true;
-  }
-  return {};
-}
-
-bool Tracee::stop_all(std::map<pid_t, int>& stopped) {
-  for (const pid_t thread : threads_) {
-    if (!held_.contains(thread)) call_ptrace(PTRACE_INTERRUPT, thread, 0, 0);
-  }
-  const MonotonicTime end = os::monotonic_now() + kHoldLimit;
-  while (stopped.size() + held_.size() < threads_.size()) {
-    int status = 0;
-    const pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
-    if (thread < 0 && errno != EINTR) {
-      threads_.clear();
-      held_.clear();
-      return false;
-    }
-    if (thread <= 0) {
-      if (os::monotonic_now() >= end) return false;
-      wait_for_tracee(end);
-      continue;
-    }
-    if (has_ended(status)) {
-      threads_.erase(thread);
-      held_.erase(thread);
-      stopped.erase(thread);
-      continue;
-    }
-    threads_.insert(thread);
-    stopped[thread] = status;
-  }
-  return true;
-}
-
-void Tracee::let_go() {
-  std::map<pid_t, int> stopped;
-  // Ignored: the kernel lets go of the others when this process ends.
-  stop_all(stopped);
-  for (const auto& [thread, held] : held_) {
-    end_call(thread, held.error);
-    stopped.emplace(thread, 0);
-  }
-  held_.clear();
-  for (const auto& [thread, status] : stopped) restore_deadline(thread);
-  for (const auto& [thread, status] : stopped)
-    call_ptrace(PTRACE_DETACH, thread, 0, static_cast<std::uintptr_t>(status == 0 ? 0 : signal_of(status)));
-  threads_.clear();
-  moved_.clear();
-}
-
-void Tracee::run(MonotonicTime end, const Judge& judge) {
-  for (MonotonicTime now = os::monotonic_now(); now < end && !threads_.empty(); now = os::monotonic_now()) {
-    release_due(now);
-    int status = 0;
-    const pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
-    if (thread > 0) {
-      handle(thread, status, judge);
-    } else if (thread < 0 && errno == ECHILD) {
-      threads_.clear();
-      held_.clear();
-    } else {
-      MonotonicTime soonest = end;
-      for (const auto& [held, call] : held_) soonest = std::min(soonest, call.due);
-      wait_for_tracee(soonest);
-    }
-  }
-}
-
-void Tracee::handle(pid_t thread, int status, const Judge& judge) {
-  if (has_ended(status)) {
-    threads_.erase(thread);
-    held_.erase(thread);
-    moved_.erase(thread);
-    return;
-  }
-  threads_.insert(thread);
-  restore_deadline(thread);
-  const int signal = WSTOPSIG(status);
-  if (signal == kCallStop) {
-    called(thread, judge);
-  } else if (status >> 16 == PTRACE_EVENT_STOP && signal != SIGTRAP) {
-    call_ptrace(PTRACE_LISTEN, thread, 0, 0);  // somebody has stopped the program: it stays so until SIGCONT
-  } else {
-    call_ptrace(PTRACE_SYSCALL, thread, 0, static_cast<std::uintptr_t>(signal_of(status)));
-  }
-}
-
-void Tracee::called(pid_t thread, const Judge& judge) {
-  __ptrace_syscall_info info{};
-  const long size =
-      call_ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, reinterpret_cast<std::uintptr_t>(&info));
-  CallVerdict verdict;
-  if (size > 0 && info.op == PTRACE_SYSCALL_INFO_ENTRY) {
-    SystemCall call{info.entry.nr, {}, info.instruction_pointer};
-    std::copy(std::begin(info.entry.args), std::end(info.entry.args), call.arguments.begin());
-    verdict = judge(call);
-    if (const auto& deadline = verdict.deadline)
-      move_deadline(thread, *deadline, call.arguments.at(deadline->argument), info.stack_pointer);
-  }
-  if (verdict.delay > Duration()) {
-    held_[thread] = {os::monotonic_now() + verdict.delay, verdict.error};
-    return;
-  }
-  end_call(thread, verdict.error);
-  call_ptrace(PTRACE_SYSCALL, thread, 0, 0);
-}
-
-/// The kernel gets a copy, because other threads may read or change the program's own during the wait.
-void Tracee::move_deadline(pid_t thread, const CallDeadline& deadline, std::uint64_t address,
-                           std::uint64_t stack) {
-  constexpr std::uint64_t kRedZone = 128;
-  const std::uint64_t offset = deadline.sets_timer ? offsetof(itimerspec, it_value) : 0;
-  const std::uint64_t copy = stack - kRedZone - sizeof(itimerspec);
-  const auto time = read_time(thread, address + offset);
-  if (!time || time->tv_sec < deadline.second_min) return;
-  if (deadline.sets_timer) {
-    const auto interval = read_time(thread, address);
-    if (!interval || !write_time(thread, copy, *interval)) return;
-  }
-  if (!write_time(thread, copy + offset, shim::true_wall_time(*time, deadline.earlier_by.ns()))) return;
-  moved_[thread] = {deadline.argument, address};
-  set_argument(thread, deadline.argument, copy);
-}
-
-void Tracee::restore_deadline(pid_t thread) {
-  if (const auto moved = moved_.extract(thread))
-    set_argument(thread, moved.mapped().argument, moved.mapped().address);
-}
-
-void Tracee::release_due(MonotonicTime now) {
-  for (auto it = held_.begin(); it != held_.end();) {
-    if (it->second.due > now) {
-      ++it;
-      continue;
-    }
-    end_call(it->first, it->second.error);
-    call_ptrace(PTRACE_SYSCALL, it->first, 0, 0);
-    it = held_.erase(it);
-  }
-}
-
 /// A call with the number -1 does nothing, and gives what stands in the register of the result.
-void Tracee::end_call(pid_t thread, int error) {
+void fail_call([[maybe_unused]] pid_t thread, [[maybe_unused]] int error) {
 #if defined(__x86_64__)
   if (error == 0) return;
   call_ptrace(PTRACE_POKEUSER, thread, offsetof(user_regs_struct, orig_rax),
               static_cast<std::uintptr_t>(-1L));
   call_ptrace(PTRACE_POKEUSER, thread, offsetof(user_regs_struct, rax),
               static_cast<std::uintptr_t>(-long{error}));
-#else
-  static_cast<void>(thread);
-  static_cast<void>(error);
 #endif
 }
 
-Status Tracee::while_still(const std::function<bool(std::uint64_t address)>& forbidden,
-                           const std::function<Status()>& change) {
-  const auto is_there = [&](pid_t thread) {
-    __ptrace_syscall_info info{};
-    const long size =
-        call_ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, reinterpret_cast<std::uintptr_t>(&info));
-    return size > 0 && (forbidden(info.instruction_pointer) ||
-                        std::ranges::any_of(interrupted_addresses(thread, info.stack_pointer), forbidden));
+/// Requires: the thread stands still.
+std::optional<__ptrace_syscall_info> position_of(pid_t thread) {
+  __ptrace_syscall_info info{};
+  const long size =
+      call_ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, reinterpret_cast<std::uintptr_t>(&info));
+  return size > 0 ? std::optional(info) : std::nullopt;
+}
+
+void interrupt(pid_t thread) {
+  call_ptrace(PTRACE_INTERRUPT, thread, 0, 0);
+}
+
+pid_t pid_in_status(pid_t thread, std::string_view label) {
+  return static_cast<pid_t>(number_in_file(fmt::format("/proc/{}/status", thread), label));
+}
+
+}  // namespace
+
+/// A thread may start another while we look: those of threads that we hold are ours from their beginning.
+Status Tracee::seize(pid_t process) {
+  is_leaving_ = false;
+  const std::uintptr_t options = kTraceOptions | (callbacks_.executed ? kChildOptions : 0);
+  bool is_there = false;
+  for (bool found = true; std::exchange(found, false);) {
+    for (const pid_t id : threads_of(process)) {
+      if (!threads_.contains(id) && call_ptrace(PTRACE_SEIZE, id, 0, options) != 0) {
+        const int error = errno;
+        const pid_t tracer = pid_in_status(id, "TracerPid:");
+        if (const auto stat = read_thread_stat(id); !stat || !stat->alive()) continue;
+        if (tracer != getpid())
+          return Error{ErrorCode::kUnsupported,
+                       fmt::format("not permitted to trace the node's program: {}. The agent needs "
+                                   "CAP_SYS_PTRACE, and no debugger may be attached",
+                                   std::strerror(error))};
+      }
+      is_there = true;
+      if (!threads_.try_emplace(id, process).second) continue;
+      interrupt(id);
+      found = true;
+    }
+  }
+  if (is_there) return {};
+  return Error{ErrorCode::kNotFound, fmt::format("process {} is gone", process)};
+}
+
+/// A parent inside vfork() stops only after its child has gone on, so no thread waits for another.
+void Tracee::let_go() {
+  is_leaving_ = true;
+  is_frozen_ = false;
+  for (auto& [id, thread] : threads_) {
+    if (thread.held) thread.held->due = MonotonicTime();
+    if (!thread.is_still()) interrupt(id);
+  }
+  // One that does not stop in time is detached by a later `run`, or by the end of this process.
+  for (const MonotonicTime end = os::monotonic_now() + kHoldLimit; step(end);) continue;
+}
+
+void Tracee::run(MonotonicTime end) {
+  for (auto& [id, thread] : threads_) {
+    if (thread.is_watched || thread.is_still() || !callbacks_.watches(thread.process)) continue;
+    thread.is_watched = true;
+    interrupt(id);
+  }
+  while (step(end)) continue;
+}
+
+void Tracee::set_frozen(bool is_frozen) {
+  if (std::exchange(is_frozen_, is_frozen) || !is_frozen) return;
+  for (const auto& [id, thread] : threads_) {
+    if (!thread.is_still()) interrupt(id);
+  }
+}
+
+bool Tracee::step(MonotonicTime end) {
+  if (os::monotonic_now() >= end) return false;
+  const MonotonicTime next = resume_due(end);
+  int status = 0;
+  const pid_t id = waitpid(-1, &status, __WALL | WNOHANG);
+  if (id < 0 && errno == ECHILD) {
+    threads_.clear();
+    still_.clear();
+    return false;
+  }
+  if (id > 0) {
+    notice(id, status);
+  } else {
+    wait_for_tracee(next);
+  }
+  return true;
+}
+
+void Tracee::notice(pid_t id, int status) {
+  const auto forget = [this](pid_t gone) {
+    threads_.erase(gone);
+    still_.erase(gone);
   };
-  const Judge let_through = [](const SystemCall&) { return CallVerdict(); };
+  if (has_ended(status)) return forget(id);
+  const bool has_executed = status >> 16 == PTRACE_EVENT_EXEC;
+  if (has_executed) {
+    // Whichever thread executes a program takes the id of the first, and neither reports an end.
+    unsigned long former = 0;
+    call_ptrace(PTRACE_GETEVENTMSG, id, 0, reinterpret_cast<std::uintptr_t>(&former));
+    forget(static_cast<pid_t>(former));
+    forget(id);
+  }
+  const auto [entry, is_new] = threads_.try_emplace(id);
+  if (is_new) entry->second.process = pid_in_status(id, "Tgid:");
+  entry->second.parked = status;
+  still_.insert(id);
+  if (has_executed && !is_leaving_) callbacks_.executed(id);
+}
+
+MonotonicTime Tracee::resume_due(MonotonicTime end) {
+  if (is_frozen_) return end;
+  const MonotonicTime now = os::monotonic_now();
+  for (auto it = still_.begin(); it != still_.end();) {
+    const pid_t id = *it;
+    Thread& thread = threads_.at(id);
+    if (thread.is_kept) {
+      ++it;
+      continue;
+    }
+    if (const auto status = std::exchange(thread.parked, std::nullopt)) handle(id, thread, *status);
+    if (thread.held && thread.held->due > now) {
+      end = std::min(end, thread.held->due);
+      ++it;
+      continue;
+    }
+    if (const auto held = std::exchange(thread.held, std::nullopt)) {
+      fail_call(id, held->error);
+      resume(id, thread, 0);
+    }
+    it = still_.erase(it);
+    if (is_leaving_) threads_.erase(id);
+  }
+  return end;
+}
+
+void Tracee::handle(pid_t id, Thread& thread, int status) {
+  if (const auto moved = std::exchange(thread.moved, std::nullopt))
+    set_argument(id, moved->argument, moved->address);
+  const int signal = WSTOPSIG(status);
+  if (is_leaving_) return resume(id, thread, signal_of(status));
+  if (signal == kCallStop) return called(id, thread);
+  if (status >> 16 != PTRACE_EVENT_STOP || signal == SIGTRAP) return resume(id, thread, signal_of(status));
+  // Somebody has stopped the program, and it stays so until SIGCONT.
+  call_ptrace(PTRACE_LISTEN, id, 0, 0);
+}
+
+void Tracee::resume(pid_t id, Thread& thread, int signal) {
+  thread.is_watched = thread.moved || callbacks_.watches(thread.process);
+  const __ptrace_request request = thread.is_watched ? PTRACE_SYSCALL : PTRACE_CONT;
+  call_ptrace(is_leaving_ ? PTRACE_DETACH : request, id, 0, static_cast<std::uintptr_t>(signal));
+}
+
+void Tracee::called(pid_t id, Thread& thread) {
+  const auto info = position_of(id);
+  if (!info || info->op != PTRACE_SYSCALL_INFO_ENTRY) return resume(id, thread, 0);
+  SystemCall call{thread.process, info->entry.nr, {}, info->instruction_pointer};
+  std::ranges::copy(info->entry.args, call.arguments.begin());
+  const CallVerdict verdict = callbacks_.judge(call);
+  if (const auto& deadline = verdict.deadline)
+    move_deadline(id, thread, *deadline, call.arguments.at(deadline->argument), info->stack_pointer);
+  if (verdict.clock_error != Duration())
+    set_argument(id, VdsoClock::kErrorArgument, static_cast<std::uint64_t>(verdict.clock_error.ns()));
+  thread.held = {verdict.delay > Duration() ? os::monotonic_now() + verdict.delay : MonotonicTime(),
+                 verdict.error};
+}
+
+/// The kernel gets a copy, because other threads may read or change the program's own during the wait.
+void Tracee::move_deadline(pid_t id, Thread& thread, const CallDeadline& deadline, std::uint64_t address,
+                           std::uint64_t stack) {
+  constexpr std::uint64_t kRedZone = 128;
+  const std::uint64_t offset = deadline.sets_timer ? offsetof(itimerspec, it_value) : 0;
+  const std::uint64_t copy = stack - kRedZone - sizeof(itimerspec);
+  const auto time = read_time(id, address + offset);
+  if (!time || time->tv_sec < deadline.second_min) return;
+  if (deadline.sets_timer) {
+    const auto interval = read_time(id, address);
+    if (!interval || !write_time(id, copy, *interval)) return;
+  }
+  if (!write_time(id, copy + offset, shim::true_wall_time(*time, deadline.earlier_by.ns()))) return;
+  thread.moved = {deadline.argument, address};
+  set_argument(id, deadline.argument, copy);
+}
+
+bool Tracee::stop(pid_t process) {
+  for (const MonotonicTime end = os::monotonic_now() + kHoldLimit;;) {
+    bool is_still = true;
+    for (auto& [id, thread] : threads_) {
+      if (thread.process != process) continue;
+      if (!std::exchange(thread.is_kept, true) && !thread.is_still()) interrupt(id);
+      is_still = is_still && thread.is_still();
+    }
+    if (is_still) return true;
+    if (!step(end)) return false;
+  }
+}
+
+/// Only the threads that are in the way go on between two attempts. Else a program with many busy threads
+/// might never be free of them all at once.
+Status Tracee::while_still(pid_t process, const std::function<bool(std::uint64_t address)>& forbidden,
+                           const std::function<Status()>& change) {
+  const auto is_there = [&](pid_t id) {
+    const auto info = position_of(id);
+    return info && (forbidden(info->instruction_pointer) ||
+                    std::ranges::any_of(interrupted_addresses(id, info->stack_pointer), forbidden));
+  };
+  is_frozen_ = false;
   Status done =
       Error{ErrorCode::kUnavailable, "the program was reading its clock at every attempt to patch it"};
-  for (int attempt = 0; attempt < kStillAttemptsMax && !threads_.empty(); ++attempt) {
-    std::map<pid_t, int> stopped;
-    const bool still = stop_all(stopped);
-    const bool free =
-        still && std::none_of(threads_.begin(), threads_.end(), [&](pid_t one) { return is_there(one); });
-    if (free) done = change();
-    for (const auto& [thread, status] : stopped) handle(thread, status, let_through);
-    if (free) return done;
-    run(os::monotonic_now() + milliseconds(1), let_through);
+  for (int attempt = 0; attempt < kStillAttemptsMax; ++attempt) {
+    if (!stop(process)) {
+      done = Error{ErrorCode::kUnavailable, fmt::format("the threads of process {} did not stop within {}",
+                                                        process, to_text(kHoldLimit))};
+      break;
+    }
+    bool is_free = true;
+    for (auto& [id, thread] : threads_) {
+      if (thread.process == process && is_there(id)) is_free = thread.is_kept = false;
+    }
+    if (is_free) {
+      done = change();
+      break;
+    }
+    run(os::monotonic_now() + milliseconds(1));
   }
+  for (auto& [id, thread] : threads_) thread.is_kept = false;
   return done;
 }
 

@@ -1,7 +1,7 @@
 #pragma once
-// A program whose system calls pass through our hands: each can be let through, held for a while, or refused.
-// By ptrace, so that the program goes on by itself as soon as the tracing process is gone, however that
-// ended.
+// The processes of a program whose system calls pass through our hands: each can be let through, held for a
+// while, or refused. By ptrace, so that the program goes on by itself as soon as the tracing process is gone,
+// however that ended.
 
 #include "common/result.h"
 #include "common/time.h"
@@ -14,11 +14,13 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 namespace ordeal::agent {
 
 /// What a thread is about to ask the kernel for.
 struct SystemCall {
+  pid_t process = 0;
   std::uint64_t number = 0;
   std::array<std::uint64_t, 6> arguments{};
   std::uint64_t address = 0;  ///< of the instruction after it
@@ -34,9 +36,10 @@ struct CallDeadline {
 
 /// What becomes of the call.
 struct CallVerdict {
-  Duration delay;  ///< it waits for so long first
-  int error = 0;   ///< it fails with this and does nothing; 0: it is let through
+  Duration delay{};  ///< it waits for so long first
+  int error = 0;     ///< it fails with this and does nothing; 0: it is let through
   std::optional<CallDeadline> deadline{};
+  Duration clock_error{};  ///< for a call of VdsoClock's code, which adds it to the time
 };
 
 /// Whether CallVerdict::error has an effect on this architecture.
@@ -48,25 +51,35 @@ inline constexpr bool kCanFailCalls = false;
 
 class Tracee {
  public:
-  using Judge = std::function<CallVerdict(const SystemCall&)>;
+  struct Callbacks {
+    /// Whether the calls of this process go to `judge`. If not, it runs at its full speed.
+    std::function<bool(pid_t process)> watches;
+    std::function<CallVerdict(const SystemCall&)> judge;
+    /// The process has executed another program, and stands still before its first instruction. Null: the
+    /// processes that are forked are not traced.
+    std::function<void(pid_t process)> executed = nullptr;
+  };
 
   /// Requires: this process has one thread, blocks SIGCHLD, and has no other children.
-  explicit Tracee(pid_t process) : process_(process) {}
+  explicit Tracee(Callbacks callbacks) : callbacks_(std::move(callbacks)) {}
   Tracee(const Tracee&) = delete;
   Tracee& operator=(const Tracee&) = delete;
 
-  /// Takes hold of every thread. kUnsupported: we may not. kNotFound: there is no such process.
-  [[nodiscard]] Status seize();
-  /// The program goes on alone. Calls that are held go through.
+  /// Takes hold of every thread of one more process. kUnsupported: we may not. kNotFound: there is no such
+  /// process.
+  [[nodiscard]] Status seize(pid_t process);
+  /// All processes go on alone. Calls that are held go through.
   void let_go();
-  /// False: it was not seized, was let go, or has ended.
+  /// False: nothing was seized, or all was let go or has ended.
   [[nodiscard]] bool is_held() const { return !threads_.empty(); }
 
-  /// Has `judge` look at every call until `end`, or until the program has ended.
-  void run(MonotonicTime end, const Judge& judge);
-  /// Does `change` while every thread stands still and none is where `forbidden` says, or will return there
-  /// from a signal handler. kUnavailable: there was always one.
-  [[nodiscard]] Status while_still(const std::function<bool(std::uint64_t address)>& forbidden,
+  /// Serves the threads until `end`, or until all have ended.
+  void run(MonotonicTime end);
+  /// While frozen, `run` keeps every thread still.
+  void set_frozen(bool is_frozen);
+  /// Does `change` while every thread of the process stands still and none is where `forbidden` says, or will
+  /// return there from a signal handler. kUnavailable: there was always one. It ends a freeze.
+  [[nodiscard]] Status while_still(pid_t process, const std::function<bool(std::uint64_t address)>& forbidden,
                                    const std::function<Status()>& change);
 
  private:
@@ -80,20 +93,35 @@ class Tracee {
     std::uint64_t address = 0;  ///< of the program's own
   };
 
-  [[nodiscard]] Status seize_new_threads(bool& found);
-  /// Stops all, and gives the wait status of each. False: some would not stop in time.
-  bool stop_all(std::map<pid_t, int>& stopped);
-  void handle(pid_t thread, int status, const Judge& judge);
-  void called(pid_t thread, const Judge& judge);
-  void release_due(MonotonicTime now);
-  void end_call(pid_t thread, int error);
-  void move_deadline(pid_t thread, const CallDeadline& deadline, std::uint64_t address, std::uint64_t stack);
-  void restore_deadline(pid_t thread);
+  struct Thread {
+    pid_t process = 0;
+    bool is_watched = true;                   ///< it stops at its next call, if not sooner
+    bool is_kept = false;                     ///< while_still wants it still
+    std::optional<int> parked = {};           ///< the wait status of a stop that is not handled yet
+    std::optional<Held> held = {};            ///< its call is delayed
+    std::optional<MovedDeadline> moved = {};  ///< of the call that is under way
 
-  pid_t process_;
-  std::set<pid_t> threads_;
-  std::map<pid_t, Held> held_;
-  std::map<pid_t, MovedDeadline> moved_;  ///< of the calls that are under way
+    [[nodiscard]] bool is_still() const { return parked || held; }
+  };
+
+  /// Handles one event, or waits a while for one. False: `end` has come, or no thread is left.
+  bool step(MonotonicTime end);
+  /// False: some thread would not stop in time.
+  bool stop(pid_t process);
+  void notice(pid_t id, int status);
+  /// Resumes the threads that have no reason to stand still any more, and gives the time for the next.
+  MonotonicTime resume_due(MonotonicTime end);
+  void handle(pid_t id, Thread& thread, int status);
+  void called(pid_t id, Thread& thread);
+  void resume(pid_t id, Thread& thread, int signal);
+  static void move_deadline(pid_t id, Thread& thread, const CallDeadline& deadline, std::uint64_t address,
+                            std::uint64_t stack);
+
+  Callbacks callbacks_;
+  std::map<pid_t, Thread> threads_;
+  std::set<pid_t> still_;  ///< the threads that are parked or held
+  bool is_frozen_ = false;
+  bool is_leaving_ = false;  ///< each thread is detached at its next stop
 };
 
 }  // namespace ordeal::agent

@@ -2,6 +2,8 @@
 
 #include "common/prng.h"
 #include "nemesis/agent/calls/data_root.h"
+#include "nemesis/agent/cpu_quota.h"
+#include "nemesis/agent/family.h"
 #include "nemesis/agent/shim_record.h"
 #include "nemesis/agent/trace/tracee.h"
 #include "nemesis/agent/trace/vdso.h"
@@ -18,6 +20,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <charconv>
@@ -25,17 +28,22 @@
 #include <cstring>
 #include <fstream>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace ordeal::agent {
 namespace {
 
 /// How soon a change of the record counts, and how fine a clock strobes.
 constexpr Duration kTracerTick = milliseconds(5);
+/// How often it looks for new processes. A clock fault reaches those that it traces without that.
+constexpr Duration kProcessListTick = milliseconds(100);
+constexpr int kRestorePassesMax = 3;
 
 enum class CallKind : std::uint8_t { kOther, kSync, kWrite, kRead, kClock };
 
@@ -59,6 +67,7 @@ CallKind kind_of_call(std::uint64_t number) {
     case SYS_preadv2:
       return CallKind::kRead;
     case SYS_clock_gettime:
+    case SYS_gettimeofday:
       return CallKind::kClock;
     default:
       return CallKind::kOther;
@@ -66,11 +75,11 @@ CallKind kind_of_call(std::uint64_t number) {
 }
 
 /// The clock of the timer that the call sets. None: the kernel does not tell it.
-std::optional<clockid_t> clock_of_timer(pid_t process, const SystemCall& call) {
+std::optional<clockid_t> clock_of_timer(const SystemCall& call) {
   const auto timer = static_cast<std::int32_t>(call.arguments[0]);
   const bool is_file = call.number == SYS_timerfd_settime;
-  std::ifstream lines(is_file ? fmt::format("/proc/{}/fdinfo/{}", process, timer)
-                              : fmt::format("/proc/{}/timers", process));
+  std::ifstream lines(is_file ? fmt::format("/proc/{}/fdinfo/{}", call.process, timer)
+                              : fmt::format("/proc/{}/timers", call.process));
   const std::string heading = fmt::format("ID: {}", timer);
   const std::string_view label = is_file ? "clockid: " : "ClockID: ";
   bool is_reached = is_file;
@@ -85,12 +94,12 @@ std::optional<clockid_t> clock_of_timer(pid_t process, const SystemCall& call) {
 }
 
 /// None: the call takes no time of the wall clock, which is `error` ahead.
-std::optional<CallDeadline> deadline_to_move(pid_t process, const SystemCall& call, Duration error) {
+std::optional<CallDeadline> deadline_to_move(const SystemCall& call, Duration error) {
   const auto [position, sets_timer] = shim::wall_deadline_of(call.number, call.arguments.data());
   if (position == shim::DeadlineArgument::kNone) return std::nullopt;
   CallDeadline deadline{static_cast<std::size_t>(position), sets_timer, error};
   if (!sets_timer) return deadline;
-  const std::optional<clockid_t> clock = clock_of_timer(process, call);
+  const std::optional<clockid_t> clock = clock_of_timer(call);
   if (clock && !shim::is_wall(*clock)) return std::nullopt;
   if (!clock) deadline.second_min = shim::kOldestWallSecond;
   return deadline;
@@ -100,14 +109,40 @@ void count_one(std::atomic<std::uint64_t>& counter) {
   counter.fetch_add(1, std::memory_order_relaxed);
 }
 
+/// The part of the record, unless it has expired.
+template <class Part>
+std::optional<Part> active_part(const ShimRecord& record, const Part shim::Record::*part, MonotonicTime now) {
+  Part read;
+  const bool is_active = shim::read_part(record.look(), part, read) && read.until > now.ns();
+  return is_active ? std::optional(read) : std::nullopt;
+}
+
+/// One process's wall clock.
+struct TracedClock {
+  explicit TracedClock(pid_t process)
+      : is_go(shim::linkage_of(fmt::format("/proc/{}/exe", process)) == shim::Linkage::kGo),
+        code(VdsoClock::find(process)) {}
+
+  [[nodiscard]] bool is_replaced() const { return code.ok() && code->is_replaced(); }
+
+  /// Go never waits until a time of the wall clock. So its error can stay in the code, and tracing, which
+  /// slows it down, can end as soon as it has read that clock. Any other program gets the error with each
+  /// call: if it outlived the tracer, nobody would move the program's deadlines by it.
+  bool is_go;
+  Result<VdsoClock> code;
+  std::int64_t error = 0;       ///< that the code was given last
+  WallTime end;                 ///< the same
+  std::int64_t seen_since = 0;  ///< Clocks::since of the last fault that it has met
+};
+
 class Tracer {
  public:
-  Tracer(pid_t process, ShimRecord record)
-      : process_(process),
+  Tracer(ProcessRef root, TracerReach reach, ShimRecord record)
+      : root_(root),
+        reach_(reach),
         agent_(getppid()),
-        is_go_(shim::linkage_of(fmt::format("/proc/{}/exe", process)) == shim::Linkage::kGo),
         record_(std::move(record)),
-        program_(process),
+        program_(callbacks()),
         rng_(static_cast<std::uint64_t>(os::monotonic_now().ns())) {}
 
   /// Until nothing is to be done any more. The first answer goes to `tell`.
@@ -117,96 +152,175 @@ class Tracer {
     tell(done);
     while (done && is_needed()) {
       if (program_.is_held()) {
-        program_.run(os::monotonic_now() + kTracerTick,
-                     [this](const SystemCall& call) { return judge(call); });
+        program_.run(os::monotonic_now() + kTracerTick);
       } else {
         std::this_thread::sleep_for(to_chrono(kTracerTick));
       }
       done = follow();
     }
-    if (clock_) done = restore_clock();
+    leave();
   }
 
  private:
-  [[nodiscard]] bool is_needed() const {
-    return getppid() == agent_ && kill(process_, 0) == 0 && (disk_ || clocks_);
+  [[nodiscard]] Tracee::Callbacks callbacks() {
+    Tracee::Callbacks made{[this](pid_t process) { return watches(process); },
+                           [this](const SystemCall& call) { return judge(call); }};
+    if (reach_ == TracerReach::kFamily) made.executed = [this](pid_t process) { executed(process); };
+    return made;
+  }
+
+  [[nodiscard]] bool is_needed() const { return getppid() == agent_ && (disk_ || clocks_ || quota_); }
+
+  [[nodiscard]] bool watches(pid_t process) const {
+    if (disk_ || !clocks_) return disk_.has_value();
+    const auto clock = clocks_by_process_.find(process);
+    return clock == clocks_by_process_.end() || !clock->second.is_go ||
+           clock->second.seen_since != clocks_->since;
   }
 
   /// Makes the program be as the record says now.
   Status follow() {
     const MonotonicTime now = os::monotonic_now();
-    shim::Disk disk;
-    const bool disk_struck =
-        shim::read_part(record_.look(), &shim::Record::disk, disk) && disk.until > now.ns();
-    disk_ = disk_struck ? std::optional(disk) : std::nullopt;
-    shim::Clocks clocks;
-    const bool clocks_struck =
-        shim::read_part(record_.look(), &shim::Record::clocks, clocks) && clocks.until > now.ns();
-    clocks_ = clocks_struck ? std::optional(clocks) : std::nullopt;
+    const bool had_clocks = clocks_.has_value();
+    disk_ = active_part(record_, &shim::Record::disk, now);
+    clocks_ = active_part(record_, &shim::Record::clocks, now);
+    error_ = clocks_ ? shim::wall_error_at(*clocks_, now.ns()) : 0;
+    const auto cpu = active_part(record_, &shim::Record::cpu, now);
+    if (!cpu) quota_.reset();
+    if (cpu && (!quota_ || quota_->share() != cpu->share_ppm)) quota_.emplace(cpu->share_ppm, now);
 
-    // Tracing slows the program down. Go never waits until a time of the wall clock, so there it ends as soon
-    // as the clock has been looked at.
-    const bool traces = disk_ || (clocks_ && !(is_go_ && clock_seen_));
-    if (traces && !program_.is_held()) {
-      if (Status seized = program_.seize(); !seized) return seized;
+    const bool lists = now >= next_list_ || had_clocks != clocks_.has_value();
+    if (lists) list_processes(now);
+    if (processes_.empty()) return Error{ErrorCode::kNotFound, fmt::format("process {} is gone", root_.pid)};
+    const bool traces = quota_ || std::ranges::any_of(processes_, [this](const ProcessRef& process) {
+                          return watches(process.pid);
+                        });
+    if (traces && (lists || !program_.is_held())) {
+      if (Status seized = seize_all(); !seized) return seized;
     }
-    Status done;
-    if (clocks_) done = set_clock(*clocks_, now);
-    if (done && !clocks_ && clock_) done = restore_clock();
+    if (Status patched = lists ? patch_clocks() : Status(); !patched) return patched;
+    keep_errors_in_code(now);
     if (!traces && program_.is_held()) program_.let_go();
-    return done;
-  }
-
-  Status set_clock(const shim::Clocks& clocks, MonotonicTime now) {
-    if (!clock_) {
-      auto found = VdsoClock::find(process_);
-      if (!found) return found.error();
-      const Status replaced = program_.while_still(
-          [&](std::uint64_t address) { return found->contains(address); }, [&] { return found->replace(); });
-      if (!replaced) return replaced;
-      clock_ = *std::move(found);
-    }
-    if (clocks.since != clock_since_) clock_seen_ = false;
-    clock_since_ = clocks.since;
-    const std::int64_t error = shim::wall_error_at(clocks, now.ns());
-    const WallTime end = os::now().wall + (MonotonicTime(clocks.until) - now);
-    const bool lasts =
-        error == error_ && end - clock_end_ < milliseconds(100) && clock_end_ - end < milliseconds(100);
-    if (lasts) return {};
-    error_ = error;
-    clock_end_ = end;
-    return clock_->set(Duration(error), end);
-  }
-
-  Status restore_clock() {
-    VdsoClock clock = *std::exchange(clock_, std::nullopt);
-    error_ = 0;
-    clock_end_ = WallTime();
-    // Ignored here and below: a program that is gone needs no clock.
-    static_cast<void>(clock.set(Duration(), WallTime()).ok());
-    if (!program_.is_held() && !program_.seize()) return {};
-    static_cast<void>(program_
-                          .while_still([&](std::uint64_t address) { return clock.contains(address); },
-                                       [&] { return clock.restore(); })
-                          .ok());
-    if (!disk_) program_.let_go();
+    program_.set_frozen(is_throttled());
     return {};
+  }
+
+  void list_processes(MonotonicTime now) {
+    next_list_ = now + kProcessListTick;
+    processes_ = reach_ == TracerReach::kFamily ? family_of(root_)
+                                                : std::vector<ProcessRef>(is_alive(root_) ? 1 : 0, root_);
+    std::erase_if(clocks_by_process_, [this](const auto& entry) {
+      return !entry.second.code.ok() || !std::ranges::contains(processes_, entry.first, &ProcessRef::pid);
+    });
+  }
+
+  Status seize_all() {
+    for (const ProcessRef& process : processes_) {
+      if (Status seized = program_.seize(process.pid); !seized && seized.error().code != ErrorCode::kNotFound)
+        return seized;
+    }
+    return {};
+  }
+
+  bool is_throttled() {
+    if (!quota_) return false;
+    const Throttling before = quota_->seen();
+    const bool is_spent = quota_->is_spent(processes_, os::monotonic_now());
+    record_.add_throttling(before, quota_->seen());
+    return is_spent;
+  }
+
+  TracedClock& clock_of(pid_t process) {
+    return clocks_by_process_.try_emplace(process, process).first->second;
+  }
+
+  /// Gives each process our code or the kernel's, as the record wants. Another process than the first may be
+  /// ending, so its failure only leads to another try. The evidence shows which ones met the fault.
+  Status patch_clocks() {
+    Status of_root;
+    std::vector<pid_t> failed;
+    for (const ProcessRef& process : processes_) {
+      if (clock_of(process.pid).is_replaced() == clocks_.has_value()) continue;
+      // After vfork() a child shares the code with its parent, whose other threads would go on running.
+      const auto stat = read_stat(process.pid);
+      if (!stat || (stat->only_forked && std::ranges::contains(failed, stat->parent))) continue;
+      const Status patched = patch_clock(process.pid);
+      if (!patched) failed.push_back(process.pid);
+      if (process == root_ && clocks_) of_root = patched;
+    }
+    return of_root;
+  }
+
+  Status patch_clock(pid_t process) {
+    if (!clock_of(process).code) return clock_of(process).code.error();
+    if (Status seized = program_.seize(process); !seized) return seized;
+    // The process may execute another program meanwhile, so its clock is looked up each time.
+    return program_.while_still(
+        process,
+        [&](std::uint64_t address) {
+          const Result<VdsoClock>& code = clock_of(process).code;
+          return code.ok() && code->contains(address);
+        },
+        [&] { return write_code(clock_of(process)); });
+  }
+
+  Status write_code(TracedClock& clock) const {
+    if (!clock.code) return clock.code.error();
+    clock.error = 0;
+    clock.end = WallTime();
+    return clock.code->set_replaced(clocks_.has_value());
+  }
+
+  void executed(pid_t process) {
+    clocks_by_process_.erase(process);
+    // Ignored: the next list of processes leads to another try.
+    if (clocks_) static_cast<void>(write_code(clock_of(process)).ok());
+  }
+
+  void keep_errors_in_code(MonotonicTime now) {
+    const WallTime end = clocks_ ? os::now().wall + (MonotonicTime(clocks_->until) - now) : WallTime();
+    for (auto& [process, clock] : clocks_by_process_) {
+      if (!clock.is_go || !clock.is_replaced()) continue;
+      if (clock.error == error_ && end - clock.end < milliseconds(100) && clock.end - end < milliseconds(100))
+        continue;
+      // A process that is gone takes no error, and then it gives no evidence either.
+      if (!clock.code->set(Duration(error_), end)) continue;
+      clock.error = error_;
+      clock.end = end;
+    }
+  }
+
+  /// A process may fork before its turn, and pass our code on to its child. So this ends with a pass that
+  /// finds none.
+  void leave() {
+    disk_.reset();
+    clocks_.reset();
+    error_ = 0;
+    keep_errors_in_code(os::monotonic_now());
+    const auto has_our_code = [this](const ProcessRef& process) {
+      return clock_of(process.pid).is_replaced();
+    };
+    for (int pass = 0; pass < kRestorePassesMax; ++pass) {
+      list_processes(os::monotonic_now());
+      if (std::ranges::none_of(processes_, has_our_code)) break;
+      // Ignored: code of ours that stays tells the true time.
+      static_cast<void>(patch_clocks().ok());
+    }
+    program_.let_go();
   }
 
   CallVerdict judge(const SystemCall& call) {
     const CallKind kind = kind_of_call(call.number);
-    if (kind == CallKind::kClock) {
-      see_clock(call);
-      return {};
-    }
+    if (kind == CallKind::kClock) return judge_clock(call);
     if (error_ != 0) {
-      if (const auto deadline = deadline_to_move(process_, call, Duration(error_))) return {{}, 0, deadline};
+      const auto deadline = deadline_to_move(call, Duration(error_));
+      if (deadline && clock_of(call.process).is_replaced()) return {{}, 0, deadline};
     }
     if (kind == CallKind::kOther || !disk_) return {};
     const bool matters = (kind == CallKind::kSync && (disk_->sync_delay > 0 || disk_->sync_fails != 0)) ||
                          (kind == CallKind::kWrite && disk_->full != 0) ||
                          (kind == CallKind::kRead && disk_->read_fails != 0);
-    if (!matters || !is_below_folder(call.arguments[0])) return {};
+    if (!matters || !is_below_folder(call)) return {};
     shim::Evidence& evidence = record_.evidence();
     if (kind == CallKind::kWrite) {
       count_one(evidence.writes_refused);
@@ -234,40 +348,51 @@ class Tracer {
   }
 
   /// Its own clock never asks the kernel: a call from there is one of the code that we have put in its place.
-  void see_clock(const SystemCall& call) {
-    const bool wall = shim::is_wall(static_cast<clockid_t>(call.arguments[0]));
-    if (!wall || !clock_ || !clock_->contains(call.address) || error_ == 0) return;
+  CallVerdict judge_clock(const SystemCall& call) {
+    const bool wall =
+        call.number == SYS_gettimeofday || shim::is_wall(static_cast<clockid_t>(call.arguments[0]));
+    if (!wall || !clocks_ || error_ == 0) return {};
+    TracedClock& clock = clock_of(call.process);
+    if (!clock.is_replaced() || !clock.code->contains(call.address)) return {};
+    if (clock.is_go && clock.error != error_) return {};
     shim::Evidence& evidence = record_.evidence();
     evidence.wall_error.store(error_, std::memory_order_relaxed);
     count_one(evidence.wall_reads);
-    record_.wall_readers().note(process_, os::monotonic_now().ns());
-    clock_seen_ = true;
+    record_.wall_readers().note(call.process, os::monotonic_now().ns());
+    clock.seen_since = clocks_->since;
+    return {.clock_error = clock.is_go ? Duration() : Duration(error_)};
   }
 
-  [[nodiscard]] bool is_below_folder(std::uint64_t file) const {
-    const std::string link = fmt::format("/proc/{}/fd/{}", process_, static_cast<std::int32_t>(file));
+  [[nodiscard]] bool is_below_folder(const SystemCall& call) const {
+    const std::string link =
+        fmt::format("/proc/{}/fd/{}", call.process, static_cast<std::int32_t>(call.arguments[0]));
     const std::string_view folder(record_.look().folder);
     return !folder.empty() && link_target(AT_FDCWD, link).starts_with(folder);
   }
 
-  pid_t process_;
+  ProcessRef root_;
+  TracerReach reach_;
   pid_t agent_;
-  bool is_go_;
   ShimRecord record_;
   Tracee program_;
   Rng rng_;
+  std::vector<ProcessRef> processes_;  ///< parents before their children
+  MonotonicTime next_list_;
+  std::map<pid_t, TracedClock> clocks_by_process_;
   std::optional<shim::Disk> disk_;      ///< as it is struck now
   std::optional<shim::Clocks> clocks_;  ///< the same
-  std::optional<VdsoClock> clock_;      ///< with our code in it
-  std::int64_t error_ = 0;              ///< that it was given last
-  WallTime clock_end_;                  ///< the same
-  std::int64_t clock_since_ = 0;        ///< when it became so, as the record says
-  bool clock_seen_ = false;             ///< the program has looked at it since then
+  std::optional<CpuQuota> quota_;       ///< the same
+  std::int64_t error_ = 0;              ///< of the wall clock now
 };
 
 }  // namespace
 
-int run_tracer(const char* process, const char* record, int answer) {
+std::optional<TracerReach> tracer_reach_of(std::string_view argument) {
+  if (argument == kTracerArgument) return TracerReach::kProcess;
+  return argument == kFamilyTracerArgument ? std::optional(TracerReach::kFamily) : std::nullopt;
+}
+
+int run_tracer(TracerReach reach, const char* process, const char* record, int answer) {
   prctl(PR_SET_NAME, "ordeal-tracer");
   sigset_t child;
   sigemptyset(&child);
@@ -286,7 +411,7 @@ int run_tracer(const char* process, const char* record, int answer) {
     tell(opened.error());
     return 1;
   }
-  Tracer(pid, *std::move(opened)).run(tell);
+  Tracer({pid, read_stat(pid).value_or(ProcessStat()).start_ticks}, reach, *std::move(opened)).run(tell);
   return 0;
 }
 

@@ -1,6 +1,5 @@
 #include "nemesis/agent/trace/tracer_process.h"
 
-#include "nemesis/agent/trace/tracer.h"
 #include "nemesis/agent/wait.h"
 #include "nemesis/shim/linkage.h"
 #include "os/fd.h"
@@ -53,11 +52,14 @@ Status TracerProcess::start(const ProcessRef& program, const std::string& record
   stop();
   auto answer = os::make_pipe();
   if (!answer) return answer.error();
-  const auto pid =
-      os::spawn({.name = "the tracer",
-                 .program = "/proc/self/exe",
-                 .command = {"ordeal-agent", kTracerArgument, fmt::format("{}", program.pid), record},
-                 .channel = answer->write.get()});
+  const auto pid = os::spawn(
+      {.name = "the tracer",
+       .program = "/proc/self/exe",
+       .command = {"ordeal-agent", reach_ == TracerReach::kFamily ? kFamilyTracerArgument : kTracerArgument,
+                   fmt::format("{}", program.pid), record},
+       .channel = answer->write.get(),
+       // The agent's connections must close when the agent closes them.
+       .close_others = true});
   if (!pid) return pid.error();
   answer->write.close();
   pid_ = *pid;

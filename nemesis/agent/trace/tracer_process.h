@@ -3,6 +3,7 @@
 
 #include "common/result.h"
 #include "nemesis/agent/proc.h"
+#include "nemesis/agent/trace/tracer.h"
 
 #include <sys/types.h>
 
@@ -16,7 +17,7 @@ namespace ordeal::agent {
 
 class TracerProcess {
  public:
-  TracerProcess() = default;
+  explicit TracerProcess(TracerReach reach = TracerReach::kProcess) : reach_(reach) {}
   TracerProcess(const TracerProcess&) = delete;
   TracerProcess& operator=(const TracerProcess&) = delete;
   ~TracerProcess() { stop(); }
@@ -31,6 +32,7 @@ class TracerProcess {
   /// Notices that it has ended.
   [[nodiscard]] bool runs();
 
+  TracerReach reach_;
   pid_t pid_ = 0;
   ProcessRef program_;
 };

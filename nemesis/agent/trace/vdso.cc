@@ -19,14 +19,16 @@
 #include <vector>
 
 #if defined(__x86_64__)
-// Each asks the kernel, and adds the error to what it says of the wall clock, unless the time is over. The
-// two numbers behind the code are those that VdsoClock::set writes. Registers are those that a call may
+// Each asks the kernel, and adds two errors to what it says of the wall clock. One is what a tracer has put
+// into r8 during that call. The other counts until its time is over, and VdsoClock::set writes both of those
+// numbers behind the code. Registers are those that a call may
 // change. The bits of 0x921 are the clocks of shim::is_wall. The kernel's time() is too short for that code,
 // so ours calls clock_gettime, at a distance that find_vdso_time fills in.
 asm(R"(
 .pushsection .rodata
 .balign 8
 ordeal_clock_gettime:
+  xorl %r8d, %r8d
   movl $228, %eax
   syscall
   testl %eax, %eax
@@ -41,12 +43,13 @@ ordeal_clock_gettime:
   cmpq ordeal_clock_gettime_until(%rip), %rax
   jge 2f
   addq ordeal_clock_gettime_error(%rip), %rax
+2:
+  addq %r8, %rax
   cqto
   movl $1000000000, %ecx
   idivq %rcx
   movq %rax, (%rsi)
   movq %rdx, 8(%rsi)
-2:
   xorl %eax, %eax
 3:
   ret
@@ -57,6 +60,7 @@ ordeal_clock_gettime_end:
 
 .balign 8
 ordeal_gettimeofday:
+  xorl %r8d, %r8d
   movl $96, %eax
   syscall
   testl %eax, %eax
@@ -69,6 +73,8 @@ ordeal_gettimeofday:
   cmpq ordeal_gettimeofday_until(%rip), %rax
   jge 2f
   addq ordeal_gettimeofday_error(%rip), %rax
+2:
+  addq %r8, %rax
   cqto
   movl $1000000000, %ecx
   idivq %rcx
@@ -78,7 +84,6 @@ ordeal_gettimeofday:
   movl $1000, %ecx
   divq %rcx
   movq %rax, 8(%rdi)
-2:
   xorl %eax, %eax
 3:
   ret
@@ -202,10 +207,10 @@ Status VdsoClock::possible() {
   if (!vdso_functions().empty()) return {};
 #if defined(__x86_64__)
   return no_false_clock(
-      "clock faults for static and Go programs replace the clock functions of the kernel's vDSO, and this "
-      "kernel has none that are large enough (on some kernels they are only jumps)");
+      "clock faults for attached pods and for static and Go programs replace the clock functions of the "
+      "kernel's vDSO, and this kernel has none that are large enough (on some kernels they are only jumps)");
 #else
-  return no_false_clock("clock faults for static and Go programs work only on x86-64");
+  return no_false_clock("clock faults for attached pods and for static and Go programs work only on x86-64");
 #endif
 }
 
@@ -215,8 +220,10 @@ Result<VdsoClock> VdsoClock::find(pid_t process) {
   if (begin == 0) return no_false_clock("cannot inject a clock fault, because the program has no vDSO");
   os::Fd memory(open(fmt::format("/proc/{}/mem", process).c_str(), O_RDWR | O_CLOEXEC));
   if (!memory.open())
-    return no_false_clock(fmt::format("cannot open the program's memory: {}. The agent needs CAP_SYS_PTRACE",
-                                      std::strerror(errno)));
+    return no_false_clock(fmt::format(
+        "cannot open the program's memory: {}. The agent needs CAP_SYS_PTRACE and CAP_DAC_OVERRIDE",
+        std::strerror(errno)));
+  bool is_replaced = false;
   for (const VdsoFunction& function : vdso_functions()) {
     std::string there(function.ours.size(), '\0');
     const ssize_t size =
@@ -227,16 +234,18 @@ Result<VdsoClock> VdsoClock::find(pid_t process) {
     if (size != static_cast<ssize_t>(there.size()) || !known)
       return no_false_clock(
           "cannot inject a clock fault, because the program's vDSO differs from the agent's");
+    is_replaced = is_replaced || there != function.ours;
   }
-  return VdsoClock(std::move(memory), begin, end);
+  return VdsoClock(std::move(memory), begin, end, is_replaced);
 }
 
-Status VdsoClock::write_code(bool is_replaced) {
+Status VdsoClock::set_replaced(bool is_replaced) {
   for (const VdsoFunction& function : vdso_functions()) {
     const std::string& code = is_replaced ? function.replacement : function.ours;
     if (Status done = write_at(memory_, begin_ + function.offset, code.data(), code.size()); !done)
       return done;
   }
+  is_replaced_ = is_replaced;
   return {};
 }
 

@@ -38,10 +38,12 @@ TEST(Tracee, SeesWhereAHandlerReturnsThatBlocksNoSignal) {
   close(address_pipe[1]);
   std::uint64_t interrupted = 0;
   EXPECT_GT(read(address_pipe[0], &interrupted, sizeof interrupted), 0);
-  Tracee tracee(child);
-  const bool is_seized = tracee.seize().ok();
+  Tracee tracee({[](pid_t) { return true; }, [](const SystemCall&) { return CallVerdict(); }});
+  const bool is_seized = tracee.seize(child).ok();
   const auto may_patch = [&](std::uint64_t code) {
-    return tracee.while_still([&](std::uint64_t address) { return address == code; }, [] { return Status(); })
+    return tracee
+        .while_still(
+            child, [&](std::uint64_t address) { return address == code; }, [] { return Status(); })
         .ok();
   };
   EXPECT_EQ(may_patch(interrupted + 1), is_seized);

@@ -2,16 +2,24 @@
 // nothing left when it is killed.
 
 #include "nemesis/agent/trace/tracer.h"
+#include "nemesis/agent/family.h"
 #include "nemesis/agent/shim_record.h"
+#include "nemesis/agent/trace/target_tracer.h"
 #include "nemesis/agent/trace/tracer_process.h"
+#include "nemesis/agent/trace/vdso.h"
+#include "nemesis/agent/wait.h"
 #include "os/clocks.h"
 #include "tests/nemesis/shim/subject.h"
 #include "tests/support/program.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+#include <boost/json/value.hpp>
 
 #include <sys/wait.h>
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
@@ -128,7 +136,7 @@ TEST_F(TracerTest, ThreadSurvivesThatASignalTookOutOfTheClock) {
 }
 
 TEST_F(TracerTest, ClockComesRightByItselfWhenTheTracerIsKilled) {
-  jump(seconds(30), seconds(3));
+  jump(seconds(30), seconds(600));
   ASSERT_EQ(trace(), "");
   EXPECT_TRUE(subject_.comes([](const Line& line) { return line.ahead() > 29 * kSecond; }));
   const auto killed = tracers();
@@ -185,6 +193,90 @@ TEST_F(TracerTest, SaysThatThereIsNoSuchProgram) {
   EXPECT_NE(started.error().message.find("is gone"), std::string::npos) << started.error().message;
 }
 
+/// A shell that forks and executes `date` for ever, beside a loop that uses all the CPU that it gets.
+class TracedFamily : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    stream_ = popen(
+        "echo $$; (while :; do :; done) & trap \"kill $!; exit\" PIPE TERM; while date +%s; do :; done; kill "
+        "$!",
+        "re");
+    ASSERT_TRUE(stream_ != nullptr);
+    const auto shell = static_cast<pid_t>(next_number());
+    root_ = {shell, read_stat(shell).value_or(ProcessStat()).start_ticks};
+    next_number();
+    target_.emplace(root_, folder_.path() + "/record");
+  }
+  void TearDown() override {
+    EXPECT_TRUE(target_->set({}, /*is_suspended=*/false).ok());
+    pclose(stream_);
+  }
+
+  long long next_number() {
+    std::array<char, 32> line{};
+    EXPECT_NE(std::fgets(line.data(), line.size(), stream_), nullptr);
+    return std::strtoll(line.data(), nullptr, 10);
+  }
+  /// Lines from before a change may still be in the pipe, which holds fewer than this many.
+  bool comes_ahead_by_hours(long long hours) {
+    for (int i = 0; i < 10'000; ++i) {
+      if (std::abs(next_number() - os::now().wall.ns() / kSecond - hours * 3600) < 1800) return true;
+    }
+    return false;
+  }
+  static WantedFault fault(const std::string& kind, boost::json::object members) {
+    return {kind, {kind, std::move(members)}, os::monotonic_now() + seconds(600)};
+  }
+  /// The processes that are traced, or that have Ordeal's code in their clocks.
+  [[nodiscard]] std::ptrdiff_t touched() const {
+    return std::ranges::count_if(family_of(root_), [](const ProcessRef& process) {
+      const auto clock = VdsoClock::find(process.pid);
+      return (clock && clock->is_replaced()) ||
+             number_in_file(fmt::format("/proc/{}/status", process.pid), "TracerPid:") != 0;
+    });
+  }
+
+  const WantedFault hour_ahead_ = fault("clock", {{"wall_jump_us", seconds(3600).us()}});
+  ordeal::test::TemporaryDirectory folder_;
+  FILE* stream_ = nullptr;
+  ProcessRef root_;
+  std::optional<TargetTracer> target_;
+};
+
+TEST_F(TracedFamily, EveryNewProgramHasTheFalseClockUntilTheHeal) {
+  ASSERT_TRUE(target_->set({hour_ahead_}, false).ok());
+  ASSERT_TRUE(comes_ahead_by_hours(1));
+  for (int i = 0; i < 30; ++i) EXPECT_GT(next_number(), os::now().wall.ns() / kSecond + 1800);
+  EXPECT_TRUE(target_->look(hour_ahead_).in_force.ok());
+  EXPECT_GE(touched(), 2);
+  ASSERT_TRUE(target_->set({}, false).ok());
+  EXPECT_EQ(touched(), 0);
+  EXPECT_TRUE(comes_ahead_by_hours(0));
+}
+
+TEST_F(TracedFamily, RunsOnWithTheTrueTimeWhenTheTracerIsKilled) {
+  ASSERT_TRUE(target_->set({hour_ahead_, fault("cpu", {{"share_ppm", 300'000}})}, false).ok());
+  ASSERT_TRUE(comes_ahead_by_hours(1));
+  const auto killed = tracers();
+  ASSERT_EQ(killed.size(), 1U);
+  kill(killed[0], SIGKILL);
+  EXPECT_TRUE(comes_ahead_by_hours(0));
+  EXPECT_GE(touched(), 2);
+  EXPECT_TRUE(TargetTracer(root_, folder_.path() + "/record-of-the-next-agent").restore_clocks().ok());
+  EXPECT_EQ(touched(), 0);
+}
+
+TEST_F(TracedFamily, SharesOneQuotaAndIsFreeWhileSuspended) {
+  const WantedFault slow = fault("cpu", {{"share_ppm", 10'000}});
+  ASSERT_TRUE(target_->set({slow}, false).ok());
+  const auto was_held = [&] { return target_->look(slow).counters.at("held").to_number<int>() >= 3; };
+  EXPECT_TRUE(wait_until(was_held, seconds(60)));
+  EXPECT_TRUE(wait_until([&] { return family_stopped(root_); }, seconds(60)));
+  ASSERT_TRUE(target_->set({slow}, /*is_suspended=*/true).ok());
+  EXPECT_EQ(touched(), 0);
+  EXPECT_TRUE(was_held());
+}
+
 TEST(BypassesCLibrary, IsNotSaidOfProgramsThatUseIt) {
   EXPECT_FALSE(bypasses_c_library(getpid()));
 }
@@ -194,8 +286,8 @@ TEST(BypassesCLibrary, IsNotSaidOfProgramsThatUseIt) {
 
 int main(int argc, char** argv) {
   // The tracer is this program again, as it is ordeal-agent again elsewhere.
-  if (argc == 4 && std::string_view(argv[1]) == ordeal::agent::kTracerArgument)
-    return ordeal::agent::run_tracer(argv[2], argv[3], 3);
+  if (const auto reach = argc == 4 ? ordeal::agent::tracer_reach_of(argv[1]) : std::nullopt)
+    return ordeal::agent::run_tracer(*reach, argv[2], argv[3], 3);
   ::testing::InitGoogleTest(&argc, argv);
   return RUN_ALL_TESTS();
 }

@@ -76,6 +76,8 @@ class AttachedSet final : public PodCluster {
     traces_ = has_agents_ && target_.why_no_process.empty() &&
               (options_.plan == nullptr || strikes_processes(*options_.plan));
     duplicates_ = target_.may_duplicate && (options_.plan == nullptr || duplicates_packets(*options_.plan));
+    opens_memory_ =
+        traces_ && target_.may_open_memory && options_.plan != nullptr && opens_memory(*options_.plan);
     if (Status watched = watch(target_.selector, target_.pods, target_.containers, target_.more_containers);
         !watched.ok())
       return watched;
@@ -553,7 +555,7 @@ class AttachedSet final : public PodCluster {
     if (traces_) command.insert(command.end(), {"--target-pid", "1"});
     return {"PATCH", api_.path("pods/" + member.pod + "/ephemeralcontainers"),
             ephemeral_patch({token_, member.agent, image_, command, traces_ ? member.container : "", version,
-                             duplicates_})};
+                             duplicates_, opens_memory_})};
   }
 
   const Settings settings_;
@@ -564,6 +566,7 @@ class AttachedSet final : public PodCluster {
   Target target_;
   bool traces_ = false;
   bool duplicates_ = false;
+  bool opens_memory_ = false;
   bool attached_ = false;
   unsigned agents_ = 0;  ///< added so far: a name cannot be used again
   std::map<NodeId, Visit> visits_;

@@ -109,6 +109,31 @@ void add_changes(const Target& target, FaultSupport& support) {
   support.places = Status();
 }
 
+void add_traced_faults(const Target& target, FaultSupport& support) {
+  const auto add = [&](const char* kind, const char* detail, std::vector<std::string> shapes) {
+    support.kinds[kind] = {true, detail, std::move(shapes), /*is_only_by_name=*/true};
+  };
+  add("cpu", "", {});
+  add("clock",
+      "an attached pod has only the shapes jump-forward, jump-back and strobe. WRONG TIMESTAMPS STAY in its "
+      "data",
+      {"jump-forward", "jump-back", "strobe"});
+  add("disk", "an attached pod has only the shape slow, because the others could damage its data", {"slow"});
+  if (!target.may_open_memory)
+    support.kinds["clock"] =
+        support.kinds["disk"] = {false, "a policy of the cluster refuses an agent with DAC_OVERRIDE", {}};
+}
+
+/// Whether the plan has a fault that this target lacks, although one without limits would have it.
+bool needs_more_than(const Target& limited, Plan plan) {
+  const FaultSupport all = support_of(Target());
+  const FaultSupport fewer = support_of(limited);
+  all.leave_out_impossible(plan);
+  return std::ranges::any_of(possible_faults(plan), [&](const FaultRequest& request) {
+    return all.check(request.fault, request.shape).ok() && !fewer.check(request.fault, request.shape).ok();
+  });
+}
+
 }  // namespace
 
 Result<StatefulSet> find_idle_stateful_set(Api& api, const std::string& name) {
@@ -250,13 +275,19 @@ Status heed_policy(Api& api, Target& target, const std::string& image) {
   const std::string name = docker::draw_run_name();
   for (std::size_t i = 0; i < target.pods.size(); ++i) {
     const std::string& pod = target.pods[i];
-    const auto try_agent = [&](bool traces, bool duplicates) {
-      const std::string patch = ephemeral_patch(
-          {name, name, image, {"ordeal-agent"}, traces ? target.containers.at(i) : "", "", duplicates});
+    const auto try_agent = [&](bool traces, bool duplicates, bool opens_memory = false) {
+      const std::string patch = ephemeral_patch({name,
+                                                 name,
+                                                 image,
+                                                 {"ordeal-agent"},
+                                                 traces ? target.containers.at(i) : "",
+                                                 "",
+                                                 duplicates,
+                                                 opens_memory});
       return api.ask({"PATCH", api.path("pods/" + pod + "/ephemeralcontainers?dryRun=All"), patch});
     };
     const bool traces = target.why_no_process.empty();
-    if (try_agent(traces, target.may_duplicate).ok()) continue;
+    if (try_agent(traces, target.may_duplicate, target.may_open_memory).ok()) continue;
     if (const auto least = try_agent(false, false); !least.ok())
       return explain_policy(least.error(), api.access().name_space);
     if (traces && !try_agent(true, false).ok())
@@ -264,6 +295,7 @@ Status heed_policy(Api& api, Target& target, const std::string& image) {
           "a policy of the cluster refuses an agent with SYS_PTRACE. Choose other faults, as in --nemesis "
           "partition,packets";
     target.may_duplicate = target.may_duplicate && try_agent(false, true).ok();
+    target.may_open_memory = target.may_open_memory && try_agent(false, false, true).ok();
   }
   return {};
 }
@@ -282,7 +314,7 @@ FaultSupport support_of(const Target& target) {
   for (const char* kind : {"request", "dns"})
     support.kinds[kind] = {
         target.may_duplicate, target.may_duplicate ? "" : "a policy of the cluster refuses NET_RAW", {}};
-  for (const char* kind : {"clock", "cpu", "disk", "flip", "damage", "power"})
+  for (const char* kind : {"flip", "damage", "power"})
     support.kinds[kind].detail = "it only works on nodes that Ordeal started (--env k8s)";
   const std::string back_off =
       target.why_no_deletion.empty()
@@ -304,8 +336,10 @@ FaultSupport support_of(const Target& target) {
           ? fmt::format("must be shorter than {} because of the liveness probe", to_text(*target.silence_max))
           : "",
       {}};
-  if (!target.why_no_process.empty())
-    support.kinds["kill"] = support.kinds["pause"] = {false, target.why_no_process, {}};
+  add_traced_faults(target, support);
+  if (target.why_no_process.empty()) return support;
+  for (const char* kind : {"kill", "pause", "clock", "disk", "cpu"})
+    support.kinds[kind] = {false, target.why_no_process, {}};
   return support;
 }
 
@@ -347,7 +381,13 @@ bool lists_kills(const Plan& plan) {
 bool strikes_processes(const Plan& plan) {
   Target out_of_reach;
   out_of_reach.why_no_process = "not traced";
-  return support_of(out_of_reach).find_problem(plan).has_value();
+  return support_of(out_of_reach).find_problem(plan).has_value() || needs_more_than(out_of_reach, plan);
+}
+
+bool opens_memory(const Plan& plan) {
+  Target closed;
+  closed.may_open_memory = false;
+  return needs_more_than(closed, plan);
 }
 
 bool duplicates_packets(const Plan& plan) {

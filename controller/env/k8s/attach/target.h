@@ -46,6 +46,7 @@ struct Target {
   bool holds_data = false;              ///< a pod has a volume that does not follow it to its replacement
   bool forgets = false;                 ///< what the node writes goes with its container
   bool may_duplicate = true;            ///< no policy refuses NET_RAW
+  bool may_open_memory = true;          ///< no policy refuses DAC_OVERRIDE
   Status admits_agents;                 ///< an error: only a plan that needs none can run
   std::optional<Duration> silence_max;  ///< that its liveness probe bears
 };
@@ -76,6 +77,8 @@ void heed_changes(Api& api, Target& target);
 [[nodiscard]] bool lists_kills(const Plan& plan);
 /// Whether the plan needs agents that may trace the node.
 [[nodiscard]] bool strikes_processes(const Plan& plan);
+/// Whether the plan needs agents that may open the memory of the node's processes.
+[[nodiscard]] bool opens_memory(const Plan& plan);
 /// Whether the plan needs agents that may open raw sockets.
 [[nodiscard]] bool duplicates_packets(const Plan& plan);
 

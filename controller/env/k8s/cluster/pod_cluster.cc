@@ -100,7 +100,7 @@ std::vector<std::string> PodCluster::command_of_agent(NodeSite site, const std::
   std::vector<std::string> command =
       agent_command(site, {"ordeal-agent", token_file, state, shim ? shim_record(site) : ""});
   for (const Member& member : members_) command.insert(command.end(), {"--peer", node_name(member.node)});
-  command.emplace_back("--open-metrics");
+  command.insert(command.end(), {"--open-metrics", "--bypass-proxy"});
   return command;
 }
 

@@ -221,6 +221,7 @@ std::string ephemeral_patch(const EphemeralAgent& agent) {
   Texts capabilities = {"NET_ADMIN"};
   if (agent.duplicates) capabilities.emplace_back("NET_RAW");
   if (!agent.target.empty()) capabilities.emplace_back("SYS_PTRACE");
+  if (agent.opens_memory) capabilities.emplace_back("DAC_OVERRIDE");
   json::object container = bare_container(agent.name, agent.image, agent.command, capabilities);
   if (!agent.target.empty()) container["targetContainerName"] = agent.target;
   // Everybody who may list pods reads their specs. A reference to a Secret would not work before Kubernetes

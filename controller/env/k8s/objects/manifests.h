@@ -64,9 +64,10 @@ struct EphemeralAgent {
   std::string name;
   std::string image;
   std::vector<std::string> command;
-  std::string target;        ///< the container whose processes it may trace; empty: none
-  std::string version = {};  ///< that the pod must still have; empty: any
-  bool duplicates = false;   ///< it may send copies of packets, which takes a raw socket
+  std::string target;         ///< the container whose processes it may trace; empty: none
+  std::string version = {};   ///< that the pod must still have; empty: any
+  bool duplicates = false;    ///< it may send copies of packets, which takes a raw socket
+  bool opens_memory = false;  ///< of the target's processes, and their lists of open files, whoever owns them
 };
 [[nodiscard]] std::string ephemeral_patch(const EphemeralAgent& agent);
 

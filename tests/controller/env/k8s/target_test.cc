@@ -110,6 +110,32 @@ TEST(KubernetesTarget, OnlyKillsAndPausesNeedTheRightToTrace) {
   EXPECT_FALSE(strikes_processes(plan));
 }
 
+TEST(KubernetesTarget, TracedFaultsArePlayedOnlyByTheirNames) {
+  Plan plan = default_plan();
+  RandomFaults& random = plan.random_faults.value();
+  EXPECT_FALSE(opens_memory(plan));
+  random.kinds = {"gray"};
+  EXPECT_FALSE(strikes_processes(plan) || opens_memory(plan));
+  random.other_shapes["gray"] = {"slow-cpu"};
+  EXPECT_TRUE(strikes_processes(plan));
+  EXPECT_FALSE(opens_memory(plan));
+  random.other_shapes["gray"] = {"slow-sync"};
+  EXPECT_TRUE(opens_memory(plan));
+  random.kinds = {"clock"};
+  EXPECT_TRUE(strikes_processes(plan) && opens_memory(plan));
+}
+
+TEST(KubernetesTarget, ARefusedFaultNamesTheCapabilityThatItLacks) {
+  Target target;
+  EXPECT_TRUE(support_of(target).check("gray", "slow-sync").ok());
+  EXPECT_THAT(complaint(support_of(target).check("disk", "full")), HasSubstr("only the shape slow"));
+  EXPECT_THAT(complaint(support_of(target).check("clock", "freeze")),
+              HasSubstr("only the shapes jump-forward"));
+  target.may_open_memory = false;
+  EXPECT_THAT(complaint(support_of(target).check("clock", "strobe")), HasSubstr("DAC_OVERRIDE"));
+  EXPECT_TRUE(support_of(target).check("cpu", "").ok());
+}
+
 constexpr const char* kKubeconfig = R"(
 current-context: a
 contexts: [{name: a, context: {cluster: c, user: u, namespace: shop}}, {name: b, context: {cluster: c, user: v}}]
