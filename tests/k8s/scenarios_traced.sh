@@ -41,9 +41,10 @@ traced_faults() {
   local name=$1 flags=(-l "app=$1" --plan plan.yaml "${@:2}") containers
   operate "$name"
   containers=$(k get pods -o jsonpath='{..containerStatuses[*].containerID}')
-  web_plan 30s 'at: 1s, for: 4s, fault: clock, shape: jump-forward, by: 10m, target: all' \
-    'at: 7s, for: 4s, fault: clock, shape: jump-back, by: 20s, target: all' \
-    "at: 13s, for: 4s, fault: gray, shape: slow-sync, target: all" 'at: 19s, for: 4s, fault: cpu, share: 1%, target: all'
+  # The jumps are short, because a Patroni leader does not renew its lock for as long as its clock went back.
+  web_plan 30s 'at: 1s, for: 4s, fault: clock, shape: jump-forward, by: 3s, target: all' \
+    'at: 7s, for: 4s, fault: clock, shape: jump-back, by: 3s, target: all' \
+    'at: 13s, for: 4s, fault: gray, shape: slow-sync, target: all' 'at: 19s, for: 4s, fault: cpu, share: 1%, target: all'
   verdict_is 0 "${flags[@]}"
   all_verified 4
   grep -A4 ^faults: said
@@ -96,7 +97,7 @@ traced_python() {
 traced_refused() {
   start_etcd
   forbid_capability DAC_OVERRIDE
-  plan 5s 'at: 1s, for: 2s, fault: clock, target: n1'
+  plan 5s 'at: 1s, for: 2s, fault: clock, shape: strobe, target: n1'
   leaves_untouched run 254 "${etcd[@]}" --plan plan.yaml
   says 'is clock.*refuses an agent with DAC_OVERRIDE'
   plan 5s 'at: 1s, for: 2s, fault: cpu, share: 1%, target: n1'

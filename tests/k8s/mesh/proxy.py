@@ -1,4 +1,4 @@
-"""A sidecar proxy as a service mesh has it. Like one that demands mutual TLS, it refuses the agents' ports."""
+"""A sidecar proxy as in a service mesh. Like one that demands mutual TLS, it refuses the agents' ports."""
 import selectors
 import socket
 import socketserver
@@ -34,4 +34,5 @@ class Handler(socketserver.BaseRequestHandler):
 
 socketserver.ThreadingTCPServer.request_queue_size = 128
 for own_port in (INBOUND, OUTBOUND):
-    threading.Thread(target=socketserver.ThreadingTCPServer(("0.0.0.0", own_port), Handler).serve_forever).start()
+    server = socketserver.ThreadingTCPServer(("0.0.0.0", own_port), Handler)
+    threading.Thread(target=server.serve_forever).start()
