@@ -12,17 +12,6 @@ namespace {
 
 namespace json = boost::json;
 
-/// `port` is a number, or the name of a port of one of the pod's containers. 0: there is none of that name.
-std::uint16_t port_number(const json::value& pod, const json::value& port) {
-  for (const json::value& container : os::list_at(pod, "/spec/containers")) {
-    for (const json::value& named : os::list_at(container, "/ports")) {
-      if (port.is_string() && os::part_at(named, "/name") == port)
-        return static_cast<std::uint16_t>(os::number_at(named, "/containerPort"));
-    }
-  }
-  return static_cast<std::uint16_t>(os::number_at(port, ""));
-}
-
 /// Whether a backend somewhere in this part of an Ingress or a route names this port of the Service.
 bool leads_to(const json::value& part, const std::string& service, const json::value& port) {
   const auto leads = [&](const json::value& below) { return leads_to(below, service, port); };

@@ -4,6 +4,7 @@
 #include "os/json.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -29,6 +30,21 @@ inline constexpr const char* kStandInServices = "x-stand-ins";
   const boost::json::value& named =
       find_container(pod, os::text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container"));
   return named.is_null() ? os::part_at(pod, "/spec/containers/0") : named;
+}
+
+/// `port` is a number, or the name of a port of a container or a native sidecar. 0: there is none of that
+/// name.
+[[nodiscard]] inline std::uint16_t port_number(const boost::json::value& pod,
+                                               const boost::json::value& port) {
+  for (const char* list : {"/spec/containers", "/spec/initContainers"}) {
+    for (const boost::json::value& container : os::list_at(pod, list)) {
+      for (const boost::json::value& named : os::list_at(container, "/ports")) {
+        if (port.is_string() && os::part_at(named, "/name") == port)
+          return static_cast<std::uint16_t>(os::number_at(named, "/containerPort"));
+      }
+    }
+  }
+  return static_cast<std::uint16_t>(os::number_at(port, ""));
 }
 
 /// When Helm runs the object: "post-install,pre-upgrade". Empty: it is not a hook.

@@ -62,19 +62,11 @@ Result<std::map<WorkloadName, std::string>> find_services(Api& api, const std::v
 }
 
 std::string find_service_address(const json::value& services, const json::value& pod, std::int64_t port) {
-  const auto leads_there = [&](const json::value& target) {
-    for (const json::value& container : list_at(pod, "/spec/containers")) {
-      for (const json::value& named : list_at(container, "/ports")) {
-        if (part_at(named, "/name") == target) return number_at(named, "/containerPort");
-      }
-    }
-    return number_at(target, "");
-  };
   std::string address;
   int best = -1;
   for (const json::value& service : list_at(services, "/items")) {
     for (const json::value& offered : list_at(service, "/spec/ports")) {
-      const std::int64_t target = leads_there(part_at(offered, "/targetPort"));
+      const std::int64_t target = port_number(pod, part_at(offered, "/targetPort"));
       if (!selects_pod(service, pod) || rank_of_service(service) <= best ||
           text_at(offered, "/protocol") != "TCP" || (port != 0 && target != port))
         continue;

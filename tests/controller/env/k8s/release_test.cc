@@ -67,6 +67,15 @@ TEST(Services, LeadToThePortOfTheEntryByItsNumberOrItsName) {
     EXPECT_FALSE(offers_address(later, withdrawn)) << withdrawn;
 }
 
+TEST(ServiceEntry, MayNameThePortOfANativeSidecar) {
+  const json::value pod = json::parse(R"({"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{}],
+      "initContainers":[{"restartPolicy":"Always","ports":[{"name":"proxy","containerPort":4143}]}]}})");
+  const json::value services =
+      json::parse(R"({"items":[{"spec":{"clusterIP":"10.0.0.1","selector":{"app":"web"},
+      "ports":[{"port":80,"protocol":"TCP","targetPort":"proxy"}]}}]})");
+  EXPECT_EQ(find_service_address(services, pod, 4143), "10.0.0.1:80");
+}
+
 TEST(Workloads, OnlyADeploymentRolls) {
   const auto is_rolling = [](const char* kind, const char* strategy) {
     return read_workload(json::parse(fmt::format(R"({{"kind":"{}","spec":{{"strategy":{{"type":"{}"}}}}}})",
