@@ -10,6 +10,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -129,6 +130,10 @@ int reported_error(Pipe report) {
 
 }  // namespace
 
+pid_t fork_process(bool is_sibling) {
+  return is_sibling ? static_cast<pid_t>(::syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0)) : ::fork();
+}
+
 Result<pid_t> spawn(const SpawnOptions& options) {
   const std::vector<char*> argv = pointers(options.command);
   const std::vector<char*> envp = options.environment ? pointers(*options.environment) : std::vector<char*>();
@@ -139,7 +144,7 @@ Result<pid_t> spawn(const SpawnOptions& options) {
   sigset_t before;
   ::sigfillset(&all);
   ::pthread_sigmask(SIG_BLOCK, &all, &before);  // until the child has dropped our handlers
-  const pid_t pid = ::fork();
+  const pid_t pid = fork_process(options.is_sibling);
   if (pid == 0)
     become(options, argv.data(), options.environment ? envp.data() : environ, before, report->write.get());
   const int not_forked = errno;

@@ -67,7 +67,12 @@ struct SpawnOptions {
   /// A folder /proc/PID. The child joins the mount namespace of that process, with its root and its working
   /// folder. Needs CAP_SYS_ADMIN.
   std::string mounts_of = {};
+  bool is_sibling = false;  ///< see fork_process
 };
+
+/// fork(2). A sibling is a child of this process's parent, which also reaps it. It may use the C library only
+/// if this process has one thread.
+[[nodiscard]] pid_t fork_process(bool is_sibling);
 
 /// The caller reaps the child. kResourceExhausted: there is no room for a process. kInternal: the child could
 /// not be set up, or the program could not be executed.

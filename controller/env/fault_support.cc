@@ -289,7 +289,8 @@ std::string left_out_text(const Plan& plan) {
   std::vector<std::string> names;
   for (const auto& [kind, shape] : plan.random_faults->left_out)
     names.push_back(fmt::format("{} {}", kind, shape));
-  return fmt::format("random faults leave out {}, which they cannot inject here", fmt::join(names, ", "));
+  return fmt::format("random faults leave out {}, which are not available as random faults here",
+                     fmt::join(names, ", "));
 }
 
 bool may_lose_power(const Plan& plan) {

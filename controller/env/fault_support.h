@@ -70,7 +70,8 @@ struct FaultSupport {
 /// libordeal_shim.so.
 [[nodiscard]] bool strikes_programs(const Plan& plan);
 
-/// "random faults leave out clock fast, clock slow, which they cannot inject here". Empty: they draw all.
+/// "random faults leave out clock fast, clock slow, which are not available as random faults here". Empty:
+/// they draw all.
 [[nodiscard]] std::string left_out_text(const Plan& plan);
 
 [[nodiscard]] bool may_lose_power(const Plan& plan);

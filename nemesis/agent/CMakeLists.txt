@@ -7,7 +7,7 @@ ordeal_library(agent
           links/packet.h links/packet_queue.h links/queue_rules.h links/weather.h
           remotes/look_up.h remotes/remote_chains.h remotes/remote_cuts.h remotes/remote_rules.h
           trace/tracee.h trace/tracer.h trace/tracer_process.h trace/vdso.h
-          cpu_quota.h proxy_bypass.h recorded_faults.h target_faults.h trace/holder.h trace/target_tracer.h
+          cpu_quota.h helper_process.h proxy_bypass.h recorded_faults.h target_faults.h trace/holder.h trace/target_tracer.h
           calls/call_faults.h calls/call_points.h calls/data_root.h calls/exit_evidence.h calls/file_call.h calls/listener.h calls/old_bytes.h
           calls/unsynced_changes.h calls/unsynced_file.h calls/unsynced_names.h calls/sends.h
           messages/byte_stream.h messages/call_decoder.h messages/call_reader.h
@@ -21,7 +21,7 @@ ordeal_library(agent
           links/packet.cc links/packet_queue.cc links/queue_rules.cc links/weather.cc
           remotes/look_up.cc remotes/remote_chains.cc remotes/remote_cuts.cc remotes/remote_rules.cc
           trace/tracee.cc trace/tracer.cc trace/tracer_process.cc trace/vdso.cc
-          cpu_quota.cc proxy_bypass.cc recorded_faults.cc target_faults.cc trace/holder.cc trace/target_tracer.cc
+          cpu_quota.cc helper_process.cc proxy_bypass.cc recorded_faults.cc target_faults.cc trace/holder.cc trace/target_tracer.cc
           calls/call_faults.cc calls/call_points.cc calls/data_root.cc calls/exit_evidence.cc calls/file_call.cc calls/listener.cc calls/old_bytes.cc
           calls/unsynced_changes.cc calls/unsynced_file.cc calls/unsynced_names.cc calls/sends.cc
           messages/byte_stream.cc messages/call_reader.cc messages/mongo_decoder.cc messages/mysql_decoder.cc

@@ -1,9 +1,11 @@
 #include "nemesis/agent/guardian.h"
 
+#include "nemesis/agent/helper_process.h"
 #include "nemesis/agent/wait.h"
 #include "os/clocks.h"
 #include "os/close_from.h"
 #include "os/fd.h"
+#include "os/spawn.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -91,6 +93,8 @@ void guard(const Mechanisms& mechanisms, int socket) {
     }
   }
   if (list.empty()) return;
+  // The container's runtime is about to kill all that is left, and a command of ours would become an orphan.
+  if (has_foreign_init()) sleep(seconds(1));
   say("the agent has exited. Undoing its faults");
   undo_all(mechanisms, list);
 }
@@ -155,7 +159,7 @@ Result<Guardian> Guardian::start(const Mechanisms& mechanisms) {
                  fmt::format("cannot create a socket pair: {}", std::strerror(errno))};
   os::Fd ours(ends[0]);
   os::Fd theirs(ends[1]);
-  const pid_t pid = fork();
+  const pid_t pid = os::fork_process(has_foreign_init());
   if (pid < 0)
     return Error{ErrorCode::kResourceExhausted,
                  fmt::format("cannot fork the watchdog: {}", std::strerror(errno))};

@@ -44,7 +44,9 @@ std::optional<ProcessStat> parse_stat(std::string_view text) {
   const auto start = to_number<std::uint64_t>(after[19]);
   if (!pid || !parent || !start) return std::nullopt;
   const bool only_forked = (to_number<std::uint64_t>(after[6]).value_or(0) & kForkedWithoutExec) != 0;
-  return ProcessStat{*pid, after[0][0], *parent, *start, only_forked};
+  const std::int64_t reaped =
+      to_number<std::int64_t>(after[13]).value_or(0) + to_number<std::int64_t>(after[14]).value_or(0);
+  return ProcessStat{*pid, after[0][0], *parent, *start, only_forked, reaped};
 }
 
 Result<PidFile> parse_pid_file(std::string_view text) {

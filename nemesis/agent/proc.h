@@ -27,7 +27,8 @@ struct ProcessStat {
   char state = '?';  ///< R, S, D, T, t, Z, X, I
   pid_t parent = 0;
   std::uint64_t start_ticks = 0;
-  bool only_forked = false;  ///< it has not executed a program of its own
+  bool only_forked = false;       ///< it has not executed a program of its own
+  std::int64_t reaped_ticks = 0;  ///< the CPU time of the children that it has waited for
 
   /// A zombie has ended: it only waits to be noticed.
   [[nodiscard]] bool alive() const { return state != 'Z' && state != 'X'; }

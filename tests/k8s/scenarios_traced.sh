@@ -36,6 +36,22 @@ is_traced() {
 }
 runs_as_before() { ! is_traced "$1" && is_ahead "$1" 0; }
 
+# Also ends the run, but only afterwards. A controller that ran would replace the agent, and inject the faults again.
+kill_agent() {
+  pkill -STOP --parent "$controller"
+  # The container's runtime may have ended some of them with the first.
+  processes_of "$1" 'ephemeralContainerStatuses[?(@.state.running)]' | xargs kill -KILL || true
+  eventually runs_as_before "$1"
+  pkill -KILL --parent "$controller"
+  wait "$controller" || true
+}
+
+# attached_patroni COMPONENT: writes the system `attached`, with the client of ./patroni.
+attached_patroni() {
+  cp -r "$tests/patroni" attached
+  sed -i "/^chart:/d; /^allow:/d; s/^entry: .*/entry: [$1]/" attached/system.yaml
+}
+
 # traced_faults NAME FLAG...: the pods NAME-0 and NAME-1 are the first two nodes.
 traced_faults() {
   local name=$1 flags=(-l "app=$1" --plan plan.yaml "${@:2}") containers
@@ -56,15 +72,7 @@ traced_faults() {
     awaits 'injected: cpu'
     eventually is_ahead "$name-0" 10
     runs_as_before "$name-1"
-    if [[ $killed == agent ]]; then
-      # A controller that runs would replace the agent, and inject the faults again.
-      pkill -STOP --parent "$controller"
-      # The kernel may have ended some of them with the first.
-      processes_of "$name-0" 'ephemeralContainerStatuses[?(@.state.running)]' | xargs kill -KILL || true
-      eventually runs_as_before "$name-0"
-      pkill -KILL --parent "$controller"
-    fi
-    kill -KILL "$controller" || [[ $killed == agent ]]
+    if [[ $killed == agent ]]; then kill_agent "$name-0"; else kill -KILL "$controller"; fi
     eventually no_agent_runs
     runs_as_before "$name-0"
   done
@@ -76,9 +84,29 @@ traced_c() {
   local time_of=time_by_sql
   patroni_image
   helm template "$tests/patroni/chart" | k apply -f -
-  cp -r "$tests/patroni" attached
-  sed -i '/^chart:/d; /^allow:/d; s/^entry: .*/entry: [db]/' attached/system.yaml
+  attached_patroni db
   traced_faults pg --system attached
+}
+
+# As process 1, PostgreSQL adopts every orphan of its container, and restarts if a signal has ended one.
+traced_process_one() {
+  local time_of=time_by_sql
+  patroni_image
+  k run solo-0 --image k8s-lab.local/patroni:1 --labels app=solo --overrides '{"spec": {"securityContext": {"runAsUser": 1001}}}' \
+    --command -- sh -c 'PATH=$PATH:/usr/lib/postgresql/15/bin; initdb -N -U postgres --locale C /tmp/pg &&
+      echo host all all all trust >> /tmp/pg/pg_hba.conf && exec postgres -D /tmp/pg -k /tmp -h "*"'
+  eventually is_ahead solo-0 0
+  web_plan 10m 'at: 1s, for: 9m, fault: clock, shape: jump-forward, by: 10m, target: n1' \
+    'at: 1s, for: 9m, fault: partition, target: n1, to: 192.0.2.1'
+  attached_patroni solo-0
+  begin -l app=solo --system attached --plan plan.yaml
+  eventually is_ahead solo-0 10
+  kill_agent solo-0
+  eventually no_agent_runs
+  runs_as_before solo-0
+  k logs solo-0 -c solo-0 > said
+  says 'ready to accept connections'
+  says_not 'terminated by signal|not properly shut down'
 }
 
 traced_go() {

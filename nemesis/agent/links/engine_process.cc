@@ -2,17 +2,12 @@
 
 #include "nemesis/agent/links/engine.h"
 #include "nemesis/agent/links/engine_wire.h"
-#include "nemesis/agent/wait.h"
 #include "os/fd.h"
 #include "os/json.h"
-#include "os/process.h"
-#include "os/spawn.h"
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -36,21 +31,14 @@ Status EngineProcess::start() {
                  fmt::format("cannot create a socket pair for the packet engine: {}", std::strerror(errno))};
   os::Fd ours(ends[0]);
   const os::Fd theirs(ends[1]);
-  const auto pid = os::spawn({.name = "the packet engine",
-                              .program = "/proc/self/exe",
-                              .command = {"ordeal-agent", kEngineArgument},
-                              .channel = theirs.get(),
-                              .signals = os::Signals::kUnblock});
-  if (!pid) return pid.error();
-  pid_ = *pid;
+  if (Status started = helper_.start("the packet engine", {kEngineArgument}, theirs.get()); !started)
+    return started;
   socket_ = std::move(ours);
   return {};
 }
 
 bool EngineProcess::runs() {
-  if (pid_ == 0) return false;
-  if (waitpid(pid_, nullptr, WNOHANG) == 0) return true;
-  pid_ = 0;
+  if (helper_.runs()) return true;
   socket_.close();
   return false;
 }
@@ -78,15 +66,12 @@ Result<boost::json::object> EngineProcess::ask(const std::string& message) {
 
 void EngineProcess::stop() {
   socket_.close();
-  if (pid_ != 0 && !wait_until([this] { return !runs(); }, kEndLimit)) kill();
+  helper_.stop(kEndLimit);
 }
 
 void EngineProcess::kill() {
   socket_.close();
-  if (pid_ == 0) return;
-  ::kill(pid_, SIGKILL);
-  os::wait_for_child(pid_);
-  pid_ = 0;
+  helper_.stop(Duration());
 }
 
 }  // namespace ordeal::agent

@@ -2,6 +2,7 @@
 // The packet engine as the agent sees it: started when the first link is struck, asked, and ended.
 
 #include "common/result.h"
+#include "nemesis/agent/helper_process.h"
 #include "os/fd.h"
 
 #include <boost/json/object.hpp>
@@ -32,7 +33,7 @@ class EngineProcess {
  private:
   void kill();
 
-  pid_t pid_ = 0;
+  HelperProcess helper_;
   os::Fd socket_;
 };
 

@@ -3,14 +3,12 @@
 #include "nemesis/agent/family.h"
 #include "nemesis/agent/wait.h"
 #include "os/fd.h"
-#include "os/spawn.h"
 
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <array>
@@ -82,7 +80,7 @@ int run_holder(int socket) {
 }
 
 Result<ProcessRef> Holder::start() {
-  if (process_.pid != 0) return process_;
+  if (helper_.process().pid != 0) return helper_.process();
   std::array<int, 2> ends{};
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
     return Error{ErrorCode::kInternal,
@@ -90,15 +88,9 @@ Result<ProcessRef> Holder::start() {
   socket_ = os::Fd(ends[0]);
   const os::Fd theirs(ends[1]);
   setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &kHolderAnswerLimit, sizeof kHolderAnswerLimit);
-  const auto pid = os::spawn({.name = "the pause helper",
-                              .program = "/proc/self/exe",
-                              .command = {"ordeal-agent", kHolderArgument},
-                              .channel = theirs.get(),
-                              // The agent's connections must close when the agent closes them.
-                              .close_others = true});
-  if (!pid) return pid.error();
-  process_ = {*pid, read_stat(*pid).value_or(ProcessStat()).start_ticks};
-  return process_;
+  if (Status started = helper_.start("the pause helper", {kHolderArgument}, theirs.get()); !started)
+    return started.error();
+  return helper_.process();
 }
 
 Status Holder::hold(const ProcessRef& program, bool fatal) {
@@ -125,10 +117,7 @@ Status Holder::hold(const ProcessRef& program, bool fatal) {
 
 void Holder::release() {
   socket_.close();
-  if (process_.pid == 0) return;
-  kill(process_.pid, SIGKILL);
-  TEMP_FAILURE_RETRY(waitpid(process_.pid, nullptr, 0));
-  process_ = {};
+  helper_.stop(Duration());
 }
 
 }  // namespace ordeal::agent

@@ -4,6 +4,7 @@
 // on by itself when the holder ends, and the holder ends with its agent.
 
 #include "common/result.h"
+#include "nemesis/agent/helper_process.h"
 #include "nemesis/agent/proc.h"
 #include "os/fd.h"
 
@@ -32,7 +33,7 @@ class Holder {
   void release();
 
  private:
-  ProcessRef process_;
+  HelperProcess helper_;
   os::Fd socket_;
 };
 

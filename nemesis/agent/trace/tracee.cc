@@ -136,6 +136,15 @@ void interrupt(pid_t thread) {
   call_ptrace(PTRACE_INTERRUPT, thread, 0, 0);
 }
 
+/// The first process of a container cannot die of such a signal while it is traced. It would fault for ever.
+bool is_fatal_fault(pid_t thread, int signal) {
+  if (signal != SIGSEGV && signal != SIGBUS && signal != SIGILL && signal != SIGFPE) return false;
+  const auto status = read_small_file(fmt::format("/proc/{}/status", thread));
+  const std::size_t caught = status ? status->find("SigCgt:") : std::string::npos;
+  return caught != std::string::npos &&
+         (std::stoull(status->substr(caught + 7), nullptr, 16) >> (signal - 1) & 1U) == 0;
+}
+
 pid_t pid_in_status(pid_t thread, std::string_view label) {
   return static_cast<pid_t>(number_in_file(fmt::format("/proc/{}/status", thread), label));
 }
@@ -246,7 +255,9 @@ MonotonicTime Tracee::resume_due(MonotonicTime end) {
       ++it;
       continue;
     }
-    if (const auto status = std::exchange(thread.parked, std::nullopt)) handle(id, thread, *status);
+    const auto status = std::exchange(thread.parked, std::nullopt);
+    thread.is_leaving = is_leaving_ || (status && is_fatal_fault(id, signal_of(*status)));
+    if (status) handle(id, thread, *status);
     if (thread.held && thread.held->due > now) {
       end = std::min(end, thread.held->due);
       ++it;
@@ -257,7 +268,7 @@ MonotonicTime Tracee::resume_due(MonotonicTime end) {
       resume(id, thread, 0);
     }
     it = still_.erase(it);
-    if (is_leaving_) threads_.erase(id);
+    if (thread.is_leaving) threads_.erase(id);
   }
   return end;
 }
@@ -266,7 +277,7 @@ void Tracee::handle(pid_t id, Thread& thread, int status) {
   if (const auto moved = std::exchange(thread.moved, std::nullopt))
     set_argument(id, moved->argument, moved->address);
   const int signal = WSTOPSIG(status);
-  if (is_leaving_) return resume(id, thread, signal_of(status));
+  if (thread.is_leaving) return resume(id, thread, signal_of(status));
   if (signal == kCallStop) return called(id, thread);
   if (status >> 16 != PTRACE_EVENT_STOP || signal == SIGTRAP) return resume(id, thread, signal_of(status));
   // Somebody has stopped the program, and it stays so until SIGCONT.
@@ -276,7 +287,7 @@ void Tracee::handle(pid_t id, Thread& thread, int status) {
 void Tracee::resume(pid_t id, Thread& thread, int signal) {
   thread.is_watched = thread.moved || callbacks_.watches(thread.process);
   const __ptrace_request request = thread.is_watched ? PTRACE_SYSCALL : PTRACE_CONT;
-  call_ptrace(is_leaving_ ? PTRACE_DETACH : request, id, 0, static_cast<std::uintptr_t>(signal));
+  call_ptrace(thread.is_leaving ? PTRACE_DETACH : request, id, 0, static_cast<std::uintptr_t>(signal));
 }
 
 void Tracee::called(pid_t id, Thread& thread) {
@@ -333,8 +344,9 @@ Status Tracee::while_still(pid_t process, const std::function<bool(std::uint64_t
                     std::ranges::any_of(interrupted_addresses(id, info->stack_pointer), forbidden));
   };
   is_frozen_ = false;
-  Status done =
-      Error{ErrorCode::kUnavailable, "the program was reading its clock at every attempt to patch it"};
+  Status done = Error{ErrorCode::kUnavailable,
+                      "at every attempt to patch the program's clock functions, a thread was inside them, or "
+                      "had a signal frame on its stack that leads there"};
   for (int attempt = 0; attempt < kStillAttemptsMax; ++attempt) {
     if (!stop(process)) {
       done = Error{ErrorCode::kUnavailable, fmt::format("the threads of process {} did not stop within {}",

@@ -97,6 +97,7 @@ class Tracee {
     pid_t process = 0;
     bool is_watched = true;                   ///< it stops at its next call, if not sooner
     bool is_kept = false;                     ///< while_still wants it still
+    bool is_leaving = false;                  ///< it is detached in place of being resumed
     std::optional<int> parked = {};           ///< the wait status of a stop that is not handled yet
     std::optional<Held> held = {};            ///< its call is delayed
     std::optional<MovedDeadline> moved = {};  ///< of the call that is under way

@@ -15,6 +15,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -25,6 +26,7 @@
 #include <cerrno>
 #include <charconv>
 #include <climits>
+#include <csignal>
 #include <cstring>
 #include <fstream>
 #include <functional>
@@ -119,16 +121,20 @@ std::optional<Part> active_part(const ShimRecord& record, const Part shim::Recor
 
 /// One process's wall clock.
 struct TracedClock {
-  explicit TracedClock(pid_t process)
-      : is_go(shim::linkage_of(fmt::format("/proc/{}/exe", process)) == shim::Linkage::kGo),
+  TracedClock(pid_t process, TracerReach reach)
+      : keeps_error(reach == TracerReach::kProcess &&
+                    shim::linkage_of(fmt::format("/proc/{}/exe", process)) == shim::Linkage::kGo),
         code(VdsoClock::find(process)) {}
 
   [[nodiscard]] bool is_replaced() const { return code.ok() && code->is_replaced(); }
 
-  /// Go never waits until a time of the wall clock. So its error can stay in the code, and tracing, which
-  /// slows it down, can end as soon as it has read that clock. Any other program gets the error with each
-  /// call: if it outlived the tracer, nobody would move the program's deadlines by it.
-  bool is_go;
+  /// Go never waits until a time of the wall clock, and C code that it links has the library if Ordeal has
+  /// started the node. So there the error can stay in the code, and tracing, which slows the program down,
+  /// can end as soon as it has read that clock. Any other program gets the error with each call: if it
+  /// outlived the tracer, nobody would move the program's deadlines by it.
+  bool keeps_error;
+  bool is_stuck =
+      false;  ///< a thread stayed in the way of a patch, and each further try would hold up the others
   Result<VdsoClock> code;
   std::int64_t error = 0;       ///< that the code was given last
   WallTime end;                 ///< the same
@@ -137,10 +143,10 @@ struct TracedClock {
 
 class Tracer {
  public:
-  Tracer(ProcessRef root, TracerReach reach, ShimRecord record)
+  Tracer(ProcessRef root, TracerReach reach, ShimRecord record, int to_agent)
       : root_(root),
         reach_(reach),
-        agent_(getppid()),
+        to_agent_(to_agent),
         record_(std::move(record)),
         program_(callbacks()),
         rng_(static_cast<std::uint64_t>(os::monotonic_now().ns())) {}
@@ -169,12 +175,15 @@ class Tracer {
     return made;
   }
 
-  [[nodiscard]] bool is_needed() const { return getppid() == agent_ && (disk_ || clocks_ || quota_); }
+  [[nodiscard]] bool is_needed() const {
+    pollfd closed{to_agent_, 0, 0};
+    return poll(&closed, 1, 0) <= 0 && (disk_ || clocks_ || quota_);
+  }
 
   [[nodiscard]] bool watches(pid_t process) const {
     if (disk_ || !clocks_) return disk_.has_value();
     const auto clock = clocks_by_process_.find(process);
-    return clock == clocks_by_process_.end() || !clock->second.is_go ||
+    return clock == clocks_by_process_.end() || !clock->second.keeps_error ||
            clock->second.seen_since != clocks_->since;
   }
 
@@ -191,6 +200,9 @@ class Tracer {
 
     const bool lists = now >= next_list_ || had_clocks != clocks_.has_value();
     if (lists) list_processes(now);
+    if (had_clocks != clocks_.has_value()) {
+      for (auto& [process, clock] : clocks_by_process_) clock.is_stuck = false;
+    }
     if (processes_.empty()) return Error{ErrorCode::kNotFound, fmt::format("process {} is gone", root_.pid)};
     const bool traces = quota_ || std::ranges::any_of(processes_, [this](const ProcessRef& process) {
                           return watches(process.pid);
@@ -231,7 +243,7 @@ class Tracer {
   }
 
   TracedClock& clock_of(pid_t process) {
-    return clocks_by_process_.try_emplace(process, process).first->second;
+    return clocks_by_process_.try_emplace(process, process, reach_).first->second;
   }
 
   /// Gives each process our code or the kernel's, as the record wants. Another process than the first may be
@@ -244,8 +256,13 @@ class Tracer {
       // After vfork() a child shares the code with its parent, whose other threads would go on running.
       const auto stat = read_stat(process.pid);
       if (!stat || (stat->only_forked && std::ranges::contains(failed, stat->parent))) continue;
+      if (clock_of(process.pid).is_stuck) {
+        failed.push_back(process.pid);
+        continue;
+      }
       const Status patched = patch_clock(process.pid);
       if (!patched) failed.push_back(process.pid);
+      clock_of(process.pid).is_stuck = !patched && patched.error().code == ErrorCode::kUnavailable;
       if (process == root_ && clocks_) of_root = patched;
     }
     return of_root;
@@ -280,7 +297,7 @@ class Tracer {
   void keep_errors_in_code(MonotonicTime now) {
     const WallTime end = clocks_ ? os::now().wall + (MonotonicTime(clocks_->until) - now) : WallTime();
     for (auto& [process, clock] : clocks_by_process_) {
-      if (!clock.is_go || !clock.is_replaced()) continue;
+      if (!clock.keeps_error || !clock.is_replaced()) continue;
       if (clock.error == error_ && end - clock.end < milliseconds(100) && clock.end - end < milliseconds(100))
         continue;
       // A process that is gone takes no error, and then it gives no evidence either.
@@ -354,13 +371,13 @@ class Tracer {
     if (!wall || !clocks_ || error_ == 0) return {};
     TracedClock& clock = clock_of(call.process);
     if (!clock.is_replaced() || !clock.code->contains(call.address)) return {};
-    if (clock.is_go && clock.error != error_) return {};
+    if (clock.keeps_error && clock.error != error_) return {};
     shim::Evidence& evidence = record_.evidence();
     evidence.wall_error.store(error_, std::memory_order_relaxed);
     count_one(evidence.wall_reads);
     record_.wall_readers().note(call.process, os::monotonic_now().ns());
     clock.seen_since = clocks_->since;
-    return {.clock_error = clock.is_go ? Duration() : Duration(error_)};
+    return {.clock_error = clock.keeps_error ? Duration() : Duration(error_)};
   }
 
   [[nodiscard]] bool is_below_folder(const SystemCall& call) const {
@@ -372,7 +389,7 @@ class Tracer {
 
   ProcessRef root_;
   TracerReach reach_;
-  pid_t agent_;
+  int to_agent_;
   ShimRecord record_;
   Tracee program_;
   Rng rng_;
@@ -394,6 +411,7 @@ std::optional<TracerReach> tracer_reach_of(std::string_view argument) {
 
 int run_tracer(TracerReach reach, const char* process, const char* record, int answer) {
   prctl(PR_SET_NAME, "ordeal-tracer");
+  std::signal(SIGPIPE, SIG_IGN);
   sigset_t child;
   sigemptyset(&child);
   sigaddset(&child, SIGCHLD);
@@ -402,7 +420,6 @@ int run_tracer(TracerReach reach, const char* process, const char* record, int a
     const std::string line = (status ? "" : status.error().message) + "\n";
     // Ignored: without an agent nobody asks.
     static_cast<void>(write(answer, line.data(), line.size()) < 0);
-    close(answer);
   };
   pid_t pid = 0;
   std::from_chars(process, process + std::strlen(process), pid);
@@ -411,7 +428,8 @@ int run_tracer(TracerReach reach, const char* process, const char* record, int a
     tell(opened.error());
     return 1;
   }
-  Tracer({pid, read_stat(pid).value_or(ProcessStat()).start_ticks}, reach, *std::move(opened)).run(tell);
+  Tracer({pid, read_stat(pid).value_or(ProcessStat()).start_ticks}, reach, *std::move(opened), answer)
+      .run(tell);
   return 0;
 }
 

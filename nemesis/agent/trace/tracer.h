@@ -20,6 +20,7 @@ inline constexpr const char* kFamilyTracerArgument = "--family-tracer";
 [[nodiscard]] std::optional<TracerReach> tracer_reach_of(std::string_view argument);
 
 /// Gives the exit code. Writes one line to `answer`: empty when the program is struck, else why not.
+/// The tracer ends when nobody has the other end of that pipe any more.
 [[nodiscard]] int run_tracer(TracerReach reach, const char* process, const char* record, int answer);
 
 }  // namespace ordeal::agent

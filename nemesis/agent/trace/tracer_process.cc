@@ -1,16 +1,11 @@
 #include "nemesis/agent/trace/tracer_process.h"
 
-#include "nemesis/agent/wait.h"
 #include "nemesis/shim/linkage.h"
 #include "os/fd.h"
 #include "os/pipe.h"
-#include "os/process.h"
-#include "os/spawn.h"
 
 #include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <array>
@@ -48,40 +43,29 @@ bool bypasses_c_library(pid_t process) {
 }
 
 Status TracerProcess::start(const ProcessRef& program, const std::string& record) {
-  if (runs() && program_ == program) return {};
+  if (helper_.runs() && program_ == program) return {};
   stop();
   auto answer = os::make_pipe();
   if (!answer) return answer.error();
-  const auto pid = os::spawn(
-      {.name = "the tracer",
-       .program = "/proc/self/exe",
-       .command = {"ordeal-agent", reach_ == TracerReach::kFamily ? kFamilyTracerArgument : kTracerArgument,
-                   fmt::format("{}", program.pid), record},
-       .channel = answer->write.get(),
-       // The agent's connections must close when the agent closes them.
-       .close_others = true});
-  if (!pid) return pid.error();
+  const char* const argument = reach_ == TracerReach::kFamily ? kFamilyTracerArgument : kTracerArgument;
+  if (Status started = helper_.start("the tracer", {argument, fmt::format("{}", program.pid), record},
+                                     answer->write.get());
+      !started)
+    return started;
   answer->write.close();
-  pid_ = *pid;
   program_ = program;
-  const std::string problem = read_answer(answer->read);
+  answers_ = std::move(answer->read);
+  const std::string problem = read_answer(answers_);
   if (problem.empty()) return {};
   stop();
   return Error{ErrorCode::kUnsupported, problem};
 }
 
-bool TracerProcess::runs() {
-  if (pid_ != 0 && waitpid(pid_, nullptr, WNOHANG) != 0) pid_ = 0;
-  return pid_ != 0;
-}
-
+/// If the tracer has to be killed, the program goes on by itself, and its clock comes right by the end of the
+/// lease.
 void TracerProcess::stop() {
-  if (!wait_until([this] { return !runs(); }, kTracerEndLimit)) {
-    // The program goes on by itself, and its clock comes right when the lease is over.
-    kill(pid_, SIGKILL);
-    os::wait_for_child(pid_);
-  }
-  pid_ = 0;
+  answers_.close();
+  helper_.stop(kTracerEndLimit);
 }
 
 }  // namespace ordeal::agent

@@ -2,8 +2,10 @@
 // The tracer as the agent sees it, and which programs need one.
 
 #include "common/result.h"
+#include "nemesis/agent/helper_process.h"
 #include "nemesis/agent/proc.h"
 #include "nemesis/agent/trace/tracer.h"
+#include "os/fd.h"
 
 #include <sys/types.h>
 
@@ -25,15 +27,13 @@ class TracerProcess {
   /// Does nothing when it traces this program already. Else done when the program is struck as the record
   /// says. kUnsupported: it cannot be.
   [[nodiscard]] Status start(const ProcessRef& program, const std::string& record);
-  /// Requires: the record strikes nothing any more. Done when the program is as it was.
+  /// Done when the program is as it was.
   void stop();
 
  private:
-  /// Notices that it has ended.
-  [[nodiscard]] bool runs();
-
   TracerReach reach_;
-  pid_t pid_ = 0;
+  HelperProcess helper_;
+  os::Fd answers_;  ///< the tracer ends when this pipe is closed
   ProcessRef program_;
 };
 

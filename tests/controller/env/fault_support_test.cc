@@ -50,8 +50,8 @@ TEST(FaultSupport, RandomFaultsDrawOnlyWhatATracedProgramCanGet) {
   EXPECT_EQ(left_out_text(plan),
             "random faults leave out clock fast, clock slow, clock freeze, clock strobe, disk full, disk "
             "sync-error, "
-            "disk lie, disk unreadable, disk error, disk short-write, disk read-error, which they cannot "
-            "inject here");
+            "disk lie, disk unreadable, disk error, disk short-write, disk read-error, which are not "
+            "available as random faults here");
   for (const FaultRequest& request : fitting_requests(*plan.random_faults, "disk", plan.nodes))
     EXPECT_EQ(request.shape, "slow");
   EXPECT_EQ(why_not(*support, "disk", "full"),

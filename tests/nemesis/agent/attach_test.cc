@@ -10,6 +10,7 @@
 #include <gtest/gtest.h>
 #include <boost/json/value.hpp>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace ordeal::agent::test {
@@ -46,14 +47,24 @@ class Attached : public ::testing::Test {
   }
 
   static ProcessRef child_of(const Program& program) {
-    return family_of({program.pid(), read_stat(program.pid())->start_ticks}).at(1);
+    const std::vector<ProcessRef> family = family_of({program.pid(), read_stat(program.pid())->start_ticks});
+    // An agent's helpers are its siblings, and start later.
+    return *std::ranges::min_element(family.begin() + 1, family.end(), {}, [](const ProcessRef& process) {
+      return std::pair(process.start_ticks, process.pid);
+    });
   }
 
-  /// A program with a child and threads as PID 1 of a namespace, and n1's agent beside it. Gives that PID 1.
-  ProcessRef attach_to_first_process() {
-    container = std::make_unique<Program>(std::vector<std::string>{
-        find_program("unshare"), "--pid", "--fork", "--mount-proc",
-        std::string(kSandboxPrograms) + "/agent_dummy_node", "/run/agent-test/first.pid"});
+  static bool is_traced(const ProcessRef& process) {
+    return number_in_file(fmt::format("/proc/{}/status", process.pid), "TracerPid:") != 0;
+  }
+
+  /// By default a program with a child and threads, as PID 1 of a namespace, and n1's agent beside it. Gives
+  /// that PID 1.
+  ProcessRef attach_to_first_process(std::vector<std::string> command = {
+                                         std::string(kSandboxPrograms) + "/agent_dummy_node",
+                                         "/run/agent-test/first.pid"}) {
+    command.insert(command.begin(), {find_program("unshare"), "--pid", "--fork", "--mount-proc"});
+    container = std::make_unique<Program>(command);
     EXPECT_TRUE(container->wait_for_text("started", kPatience));
     const ProcessRef first = child_of(*container);
     joined = replace_agent(1, {"--node", "n1", "--peer", "n1", "--target-pid", "1"}, first.pid);
@@ -150,6 +161,28 @@ TEST_F(Attached, APauseEndsWithItsAgent) {
   ASSERT_TRUE(send_signal(child_of(*joined), SIGKILL).ok());
   EXPECT_TRUE(wait_until([&] { return !all_threads_stopped(first.pid); }, seconds(30)));
   EXPECT_TRUE(is_alive(first));
+}
+
+TEST_F(Attached, NoHelperOfAKilledAgentBecomesAChildOfTheFirstProcess) {
+  const ProcessRef first = attach_to_first_process();
+  const std::size_t own_processes = family_of(first).size();
+  const ProcessRef agent = child_of(*joined);
+  cluster->ask(1, "PUT", "/faults/a", R"({"kind":"cpu","share_ppm":500000,"ttl_ms":60000})");
+  EXPECT_EQ(family_of(agent).size(), 1U);
+  ASSERT_TRUE(send_signal(agent, SIGKILL).ok());
+  EXPECT_TRUE(wait_until([&] { return !is_traced(first); }, seconds(30)));
+  EXPECT_EQ(family_of(first).size(), own_processes);
+}
+
+TEST_F(Attached, AFirstProcessThatCrashesUnderAFaultDies) {
+  // Its stack overflows as soon as it gets the signal.
+  const ProcessRef first = attach_to_first_process(
+      {find_program("bash"), "-c",
+       "ulimit -s 512; f() { f; }; trap f USR1; echo started; while :; do sleep 0.1; done"});
+  cluster->ask(1, "PUT", "/faults/a", R"({"kind":"disk","sync_delay_us":1000,"ttl_ms":60000})");
+  ASSERT_TRUE(is_traced(first));
+  ASSERT_TRUE(send_signal(first, SIGUSR1).ok());
+  EXPECT_TRUE(wait_until([&] { return !is_alive(first); }, seconds(30)));
 }
 
 TEST_F(Attached, APauseEndsWhenItsAgentHangs) {

@@ -38,6 +38,10 @@ TEST(Tracee, SeesWhereAHandlerReturnsThatBlocksNoSignal) {
   close(address_pipe[1]);
   std::uint64_t interrupted = 0;
   EXPECT_GT(read(address_pipe[0], &interrupted, sizeof interrupted), 0);
+  sigset_t of_children;
+  sigemptyset(&of_children);
+  sigaddset(&of_children, SIGCHLD);
+  sigprocmask(SIG_BLOCK, &of_children, nullptr);
   Tracee tracee({[](pid_t) { return true; }, [](const SystemCall&) { return CallVerdict(); }});
   const bool is_seized = tracee.seize(child).ok();
   const auto may_patch = [&](std::uint64_t code) {
@@ -51,6 +55,7 @@ TEST(Tracee, SeesWhereAHandlerReturnsThatBlocksNoSignal) {
   kill(child, SIGKILL);
   waitpid(child, nullptr, 0);
   close(address_pipe[0]);
+  sigprocmask(SIG_UNBLOCK, &of_children, nullptr);
 }
 #endif
 

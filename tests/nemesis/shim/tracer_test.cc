@@ -277,6 +277,21 @@ TEST_F(TracedFamily, SharesOneQuotaAndIsFreeWhileSuspended) {
   EXPECT_TRUE(was_held());
 }
 
+TEST(CpuQuota, ChargesChildrenThatItNeverSaw) {
+  const std::vector<ProcessRef> self = {{getpid(), read_stat(getpid()).value_or(ProcessStat()).start_ticks}};
+  const MonotonicTime begin = os::monotonic_now();
+  CpuQuota quota(500'000, begin);
+  EXPECT_FALSE(quota.is_spent(self, begin));
+  const pid_t child = fork();
+  ASSERT_GE(child, 0);
+  if (child == 0) {
+    while (cpu_time_ns(getpid()).value_or(kSecond) < kSecond / 5) continue;
+    _exit(0);
+  }
+  waitpid(child, nullptr, 0);
+  EXPECT_TRUE(quota.is_spent(self, quota.period_end()));
+}
+
 TEST(BypassesCLibrary, IsNotSaidOfProgramsThatUseIt) {
   EXPECT_FALSE(bypasses_c_library(getpid()));
 }

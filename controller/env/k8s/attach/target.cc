@@ -115,8 +115,8 @@ void add_traced_faults(const Target& target, FaultSupport& support) {
   };
   add("cpu", "", {});
   add("clock",
-      "an attached pod has only the shapes jump-forward, jump-back and strobe. WRONG TIMESTAMPS STAY in its "
-      "data",
+      "an attached pod has only the shapes jump-forward, jump-back and strobe, which leave WRONG TIMESTAMPS "
+      "in its data",
       {"jump-forward", "jump-back", "strobe"});
   add("disk", "an attached pod has only the shape slow, because the others could damage its data", {"slow"});
   if (!target.may_open_memory)
