@@ -23,6 +23,15 @@ using ::testing::Not;
 constexpr std::chrono::seconds kPatience{30};
 constexpr const char* kCutOfN2 = R"({"kind":"partition","drop_from":["n2"],"ttl_ms":60000})";
 constexpr const char* kLongPause = R"({"kind":"pause","ttl_ms":60000})";
+/// Like the process through which containerd or CRI-O starts a container, it reaps every child that it has.
+constexpr const char* kContainerRuntime = R"(
+import contextlib, os, sys
+if os.fork() == 0:
+    os.execv(sys.argv[1], sys.argv[1:])
+with contextlib.suppress(ChildProcessError):
+    while True:
+        os.wait()
+)";
 
 class Attached : public ::testing::Test {
  protected:
@@ -36,7 +45,9 @@ class Attached : public ::testing::Test {
     cluster->ask(node, "POST", "/quit");
     EXPECT_EQ(cluster->agent(node).wait(kPatience).exit_code, 0);
     std::vector<std::string> command = {find_program("nsenter"), "--net=/run/netns/" + Cluster::space(node)};
-    if (beside != 0) command.insert(command.end(), {"--target", std::to_string(beside), "--pid", "--mount"});
+    if (beside != 0)
+      command.insert(command.end(), {"--target", std::to_string(beside), "--pid", "--mount", "--no-fork",
+                                     find_program("python3"), "-c", kContainerRuntime});
     command.insert(command.end(), {std::string(kSandboxPrograms) + "/ordeal-agent", "--listen",
                                    "0.0.0.0:7000", "--state", fmt::format("/run/agent-test/other{}", node)});
     command.insert(command.end(), flags.begin(), flags.end());
