@@ -1,5 +1,6 @@
 #include "tools/cli/next_step.h"
 
+#include "checkers/detail_members.h"
 #include "common/user_text.h"
 #include "controller/plan/system_kind.h"
 #include "controller/report/known_text.h"
@@ -40,7 +41,10 @@ std::string step_after_violation(const campaign::CampaignOptions& run, const cam
 
 std::string step_after_valid_run(const Plan& plan, const report::VerdictRecord& record) {
   // Two statements without a transaction show only in such writes, so this is often the bug itself.
-  if (std::ranges::count(record.unchecked, "half-done", &Unchecked::code) > 0)
+  const auto has_half_done = [](const Finding& finding) {
+    return detail_number(finding.details, "unknown-half-done") > 0;
+  };
+  if (std::ranges::any_of(record.findings, has_half_done))
     return "some writes were not acknowledged, and ended half done. If a write must be all or nothing, add "
            "`atomic: true` to `commands`, and run it again";
   if (plan.rounds_repeat == 1 && std::ranges::contains(record.unchecked, "few-tries", &Unchecked::code))
