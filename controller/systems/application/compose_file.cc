@@ -359,8 +359,7 @@ class ComposeReader {
     }
   }
 
-  void note_differences(const std::string& name, const json::value& service,
-                        const std::set<std::string>& left_out) {
+  void note_differences(const std::string& name, const json::value& service, std::set<std::string> left_out) {
     const auto note = [&](std::string_view what) {
       application_.notes.push_back(fmt::format("{} {}", name, what));
     };
@@ -368,8 +367,13 @@ class ComposeReader {
       if (os::flag_at(model_, fmt::format("/networks/{}/external", std::string(network.key()))))
         note(fmt::format("does not join the external network {}", terminal_text(network.key())));
     }
+    for (const json::value& option : os::list_at(service, "/security_opt")) {
+      if (os::text_at(option, "").starts_with("systempaths")) left_out.insert(os::text_at(option, ""));
+    }
+    const bool has_hook = left_out.contains("pre_start") || left_out.contains("post_start");
     if (!left_out.empty())
-      note(terminal_text(fmt::format("runs without `{}`", fmt::join(left_out, "`, `")), PATH_MAX));
+      note(terminal_text(fmt::format("runs without `{}`", fmt::join(left_out, "`, `")), PATH_MAX) +
+           (has_hook ? ". Put such a step under `prepare`, or into a service under `jobs`" : ""));
   }
 
   json::value model_;

@@ -152,7 +152,8 @@ Duration Service::health_timeout() const {
 Duration Service::health_interval(Duration age) const {
   const Duration interval = health_time("interval", "Interval", seconds(30));
   if (age >= health_time("start_period", "StartPeriod", Duration())) return interval;
-  return health_time("start_interval", "StartInterval", interval);
+  // Docker checks every 5 s during that period, unless it is told otherwise.
+  return health_time("start_interval", "StartInterval", std::min(interval, seconds(5)));
 }
 
 std::vector<ServiceVolume> Service::volumes() const {
@@ -205,6 +206,12 @@ std::string Service::container_body(const ContainerSpec& base, const std::string
                                       {"GroupAdd", "/group_add"},
                                       {"SecurityOpt", "/security_opt"}})
     host[name] = json::value_from(words_at(spec_, pointer));
+  // Compose handles this option itself, by showing the machine's files under /proc and /sys. A copy must not.
+  json::array& options = host["SecurityOpt"].as_array();
+  const auto unmasks = [](const json::value& option) {
+    return os::text_at(option, "").starts_with("systempaths");
+  };
+  options.erase(std::ranges::remove_if(options, unmasks).begin(), options.end());
   host["ReadonlyRootfs"] = os::flag_at(spec_, "/read_only");
   host["Tmpfs"] = tmpfs_of(spec_);
   host["Sysctls"] = sysctls_of(spec_, false);
