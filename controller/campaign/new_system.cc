@@ -190,7 +190,9 @@ Result<NewApplication> write_application(const fs::path& folder, const fs::path&
   if (!source->left_out.empty()) application = env::read_application(*source, "/", name);
   if (!application.ok()) return application.error();
   if (application->has_role) source->allowed = {std::string(kApiServer)};
-  const env::Entry& entry = application->entries.front();
+  env::Entry& entry = application->entries.front();
+  const bool is_port_known = entry.port != 0;
+  if (!is_port_known) entry.port = 80;
   std::vector<std::string> others;
   for (const env::Entry& other : application->entries) {
     if (&other != &entry) others.push_back(fmt::format("{}:{}", other.component, other.port));
@@ -203,7 +205,8 @@ Result<NewApplication> write_application(const fs::path& folder, const fs::path&
                         fmt::format("{} at port {}", entry.path.empty() ? "/" : entry.path, entry.port),
                         application->refusal,
                         source->left_out,
-                        others};
+                        others,
+                        is_port_known};
 }
 
 }  // namespace ordeal::campaign

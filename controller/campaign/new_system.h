@@ -20,6 +20,7 @@ struct NewApplication {
   std::string refusal;  ///< why it cannot run as it is; empty: it can
   std::vector<std::string> left_out;
   std::vector<std::string> other_entries;  ///< "api:8000"
+  bool is_port_known = true;
 };
 /// A system that points to `from`: a compose file, a chart, manifests, or the folder of one of those. Errors
 /// as above, and those of its tools.

@@ -60,6 +60,12 @@ int init_application(const std::string& folder, const std::string& from) {
   fmt::print(
       "Wrote {}/system.yaml. Ordeal will send GET {} to {}. If that guess is wrong, change the file.\n", word,
       terminal_text(made->request), made->entry);
+  if (!made->is_port_known)
+    fmt::print(
+        "Your files name no port at which {} may speak HTTP, so check `entry` and `port`. A component that "
+        "speaks "
+        "another protocol needs a `write` command.\n",
+        made->entry);
   if (!made->other_entries.empty())
     fmt::print("Other components that may take requests: {}.\n", fmt::join(made->other_entries, ", "));
   if (!made->left_out.empty())

@@ -13,7 +13,7 @@ std::optional<Entry> find_better_entry(Cluster& cluster, const Application& appl
                                        const std::set<std::string>& entry, const Dependencies& known) {
   std::vector<Entry> others = application.entries;
   std::erase_if(others, [&](const Entry& other) {
-    return entry.contains(other.component) || !cluster.roles().contains(other.component);
+    return other.port == 0 || entry.contains(other.component) || !cluster.roles().contains(other.component);
   });
   if (others.empty()) return std::nullopt;
   Dependencies connections = known;

@@ -120,6 +120,10 @@ Protocol protocol_of(const Outline& outline, const OutlinePort& port) {
   if (port.number == outline.health.port) return outline.health.uses_tls ? Protocol::kHttps : Protocol::kHttp;
   if (is_among(kStorePorts, port.number) || is_among(kOtherPorts, port.number)) return Protocol::kOther;
   if (port.protocol != Protocol::kUnknown) return port.protocol;
+  // A server is often told its own public address.
+  if (const std::optional<OutlinePort> own = find_mention(outline.settings, "localhost");
+      own && own->protocol == Protocol::kHttp && (own->number == port.number || own->number == port.outer))
+    return Protocol::kHttp;
   if (is_among(kTlsPorts, port.number)) return Protocol::kHttps;
   return is_among(kWebPorts, port.number) || port.outer == 80 ? Protocol::kHttp : Protocol::kUnknown;
 }
@@ -185,7 +189,7 @@ std::set<std::string> reached_from(const std::string& name,
 }
 
 Entry entry_of(const Outline& outline, const std::optional<OutlinePort>& port) {
-  if (!port) return {outline.name, 80};
+  if (!port) return {outline.name};
   return {outline.name, port->number, port->number == outline.health.port ? outline.health.path : "",
           port->protocol == Protocol::kHttps};
 }

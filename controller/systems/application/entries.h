@@ -48,7 +48,7 @@ struct Assessment {
 /// The likeliest entry comes first.
 [[nodiscard]] std::vector<Assessment> assess_components(std::vector<Outline> outlines);
 
-/// For Application::entries: the first, and the other candidates.
+/// For Application::entries: the first, and the other candidates. The first has the port 0 if none is known.
 [[nodiscard]] std::vector<Entry> entries_among(const std::vector<Assessment>& all);
 
 /// Whether the rest of the application still makes a test without this component. `serves_machine`: it

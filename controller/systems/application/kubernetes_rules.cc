@@ -280,7 +280,23 @@ class ObjectRules {
         }
       }
     }
-    check_references(object, spec, "spec.template.spec");
+    check_references(object, without_unmounted_volumes(spec), "spec.template.spec");
+  }
+
+  /// The kubelet ignores such a volume. Null takes its place, so that the others keep their paths.
+  static json::value without_unmounted_volumes(json::value spec) {
+    std::set<std::string> mounted;
+    for (const char* list : {"/initContainers", "/containers"}) {
+      for (const json::value& container : os::list_at(spec, list)) {
+        for (const json::value& mount : os::list_at(container, "/volumeMounts"))
+          mounted.insert(os::text_at(mount, "/name"));
+      }
+    }
+    if (os::list_at(spec, "/volumes").empty()) return spec;
+    for (json::value& volume : spec.at("volumes").as_array()) {
+      if (!mounted.contains(os::text_at(volume, "/name"))) volume = nullptr;
+    }
+    return spec;
   }
 
   /// A pod would wait for ever for what only the user's own namespace has.

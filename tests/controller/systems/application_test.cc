@@ -101,6 +101,14 @@ TEST(ComposeFile, NamesEachKeyThatItLeavesOut) {
                                       "b runs without `depends_on.*.required`, `volumes.of_tomorrow`"));
 }
 
+TEST(ComposeFile, SaysWhatReplacesAHookAndThatSystemPathsStayMasked) {
+  const Application shop = of_services(R"("a": {"pre_start": [{"command": ["migrate"]}]},
+      "b": {"security_opt": ["no-new-privileges", "systempaths=unconfined"]})");
+  EXPECT_THAT(shop.notes,
+              ElementsAre(HasSubstr("a runs without `pre_start`. Put such a step under `prepare`"),
+                          "b runs without `systempaths=unconfined`"));
+}
+
 TEST(ComposeFile, RefusesWhatCannotBeIsolated) {
   const auto mount = [](const std::string& type, const std::string& source) {
     return R"("volumes": [{"type": ")" + type + R"(", "target": "/x", "source": ")" + source + R"("}])";
@@ -218,10 +226,14 @@ TEST(Manifests, RefuseWithTheLine) {
   for (const auto& [pod, reason] : std::vector<std::pair<std::string, std::string>>{
            {"hostNetwork: true", "shares a namespace"},
            {"volumes: [{name: a, hostPath: {path: /proc}}]", "mounts a volume of the type hostPath"},
-           {"volumes: [{name: a, secret: {secretName: key}}]", "needs the Secret key"},
+           {"volumes: [{name: a, secret: {secretName: key}}]\n"
+            "      initContainers: [{name: a, volumeMounts: [{name: a}]}]",
+            "needs the Secret key"},
            {"initContainers: [{name: a, securityContext: {privileged: true}}]", "is privileged"}})
     EXPECT_THAT(of_manifests(deployment_with(pod)).refusal,
                 HasSubstr("app.yaml:7: Deployment web " + reason));
+  EXPECT_EQ(of_manifests(deployment_with("volumes: [{name: a, secret: {secretName: unmounted}}]")).refusal,
+            "");
   const std::string role = deployment_with("") + "---\nkind: ClusterRole\nmetadata: {name: all}\n";
   EXPECT_THAT(of_manifests(role).refusal,
               HasSubstr("app.yaml:9: ClusterRole all belongs to the whole cluster"));

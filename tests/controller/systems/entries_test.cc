@@ -86,6 +86,16 @@ TEST(Entries, TheHealthCheckGivesThePathOnlyAtItsOwnPort) {
               ElementsAre("a:8080"));
 }
 
+TEST(Entries, TheServersOwnAddressChoosesAmongItsPorts) {
+  EXPECT_THAT(entries_of_services(R"("a": {"ports": [{"target": 4100}, {"target": 9400}],
+                                           "environment": {"PUBLIC_URL": "http://localhost:9400/"}})"),
+              ElementsAre("a:9400"));
+}
+
+TEST(Entries, NoPortIsMadeUp) {
+  EXPECT_THAT(entries_of_services(R"("a": {}, "db": {)" + published(5432) + "}"), ElementsAre("a:0"));
+}
+
 TEST(Entries, ThePortIsNotOneOfUdp) {
   EXPECT_THAT(entries_of_services(R"("a": {"ports": [{"target": 80, "protocol": "udp"}, {"target": 8081}]})"),
               ElementsAre("a:8081"));
