@@ -117,6 +117,38 @@ def top_up(connect, reference):
         self.assertEqual(self.play(1, "--only", "top-up lose-reply *"),
                          {("top-up", "duplicated", "payments")})
 
+    def test_a_payment_races_with_the_delete_of_its_user(self):
+        server, wallet = self.folder / "server.py", self.folder / "wallet.py"
+        server.write_text(server.read_text().replace('{"/sign-up"', '{"/leave": wallet.leave, "/sign-up"'))
+        wallet.write_text(wallet.read_text() + """
+
+def top_up(connect, login):
+    with connect() as db, db, db.cursor() as sql:
+        sql.execute("SELECT 1 FROM users WHERE login = %s -- FOR SHARE", [login])
+        if not sql.fetchone():
+            return False
+        sql.execute("INSERT INTO payments (reference, amount) VALUES (%s, 0)", [login])
+    return True
+
+
+def leave(connect, login):
+    with connect() as db, db, db.cursor() as sql:
+        sql.execute("DELETE FROM users WHERE login = %s", [login])
+        sql.execute("DELETE FROM payments WHERE reference = %s", [login])
+    return True
+""")
+        self.edit("  requests:\n", """  requests:
+    pay:
+      before: curl -fsS "$URL/sign-up" -d "$MARK" && echo "$MARK"
+      run: curl -fsS "$URL/top-up" -d "$BEFORE"
+      against: curl -fsS "$URL/leave" -d "$BEFORE"
+""")
+        self.assertEqual(self.play(1, "--only", "pay *"), {("pay", "leftover", "payments")})
+        self.assertIn("requests of `pay` added 1 row to payments instead of 0", self.said)
+        self.assertNotIn("double-click", self.stored("verdict.json"))
+        wallet.write_text(wallet.read_text().replace("-- FOR", "FOR"))
+        self.assertEqual(self.play(0, "--only", "pay *"), set())
+
     def test_a_long_statement_is_held(self):
         wallet = self.folder / "wallet.py"
         wallet.write_text(wallet.read_text().replace('"INSERT INTO u', '" " * 20000 + "INSERT INTO u'))

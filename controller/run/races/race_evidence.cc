@@ -141,6 +141,10 @@ void RaceEvidence::add(RacePlay play) {
   if (plays_.back().is_sample) learn();
 }
 
+bool RaceEvidence::has_double_clicks() const {
+  return std::ranges::none_of(plays_, [](const RacePlay& play) { return play.reading.is_unlike; });
+}
+
 std::vector<std::size_t> RaceEvidence::samples(Senders senders, Timing order) const {
   // A sample in which a request failed by chance would make every fact seem to vary. So only the largest
   // group with the same replies counts.
@@ -238,7 +242,8 @@ std::string RaceEvidence::why_untestable() const {
   const auto lacks = [&](Senders senders, Timing order) {
     return std::ssize(samples(senders, order)) < kSamples;
   };
-  if (lacks(Senders::kOne, Timing::kInTurn) || lacks(Senders::kSameMark, Timing::kInTurn) ||
+  if (lacks(Senders::kOne, Timing::kInTurn) ||
+      (has_double_clicks() && lacks(Senders::kSameMark, Timing::kInTurn)) ||
       lacks(Senders::kTwoMarks, Timing::kInTurn) || lacks(Senders::kTwoMarks, Timing::kReversed)) {
     for (auto play = plays_.rbegin(); play != plays_.rend(); ++play) {
       if (!play->problem.empty()) return play->problem;
@@ -358,8 +363,29 @@ std::vector<RaceDifference> RaceEvidence::compare_refused(const RacePlay& play) 
   return all;
 }
 
+/// Of two different requests, one may be refused in one order only, as an update is after a delete. Any other
+/// refusal may leave a part of its request, and no sample shows what the second leaves alone.
+std::vector<RaceDifference> RaceEvidence::compare_unlike(const RacePlay& play) const {
+  std::vector<RaceDifference> all = compare_in_turn(play);
+  const auto is_usual = [](const std::string& error, const std::string& in_turn) {
+    return error.empty() || is_same_error(error, in_turn);
+  };
+  const auto has_its_refusals = [&](Timing order) {
+    const std::vector<std::size_t> group = samples(play.senders, order);
+    return !group.empty() && std::ranges::equal(play.errors, plays_[group.front()].errors, is_usual);
+  };
+  if (std::ranges::any_of(kOrders, has_its_refusals)) return all;
+  const std::vector<std::size_t> alone = samples(Senders::kOne, Timing::kInTurn);
+  const bool has_first = !alone.empty() && !play.errors.empty() && play.errors.front().empty();
+  const Facts least = has_first ? facts_of(plays_[alone.front()].reading.change) : Facts();
+  if (compare(facts_of(play.reading.change), least, 0).empty()) return {};
+  for (RaceDifference& each : all) each.is_violation = false;
+  return all;
+}
+
 std::vector<RaceDifference> RaceEvidence::differences(const RacePlay& play) const {
   if (!play.is_trial() || !play.problem.empty()) return {};
+  if (play.reading.is_unlike && play.senders == Senders::kTwoMarks) return compare_unlike(play);
   std::vector<RaceDifference> all = has_further_refusal(play) ? compare_refused(play) : compare_in_turn(play);
   for (RaceDifference& each : all) {
     // A lost reply makes the application retry, which may leave harmless traces. Only a refused request that

@@ -53,6 +53,9 @@ class RaceEvidence {
   void add(RacePlay play);
   [[nodiscard]] const std::vector<RacePlay>& plays() const { return plays_; }
 
+  /// Whether the pairs may have the same mark. Two different requests are never a double click.
+  [[nodiscard]] bool has_double_clicks() const;
+
   /// Returns the indexes of the samples of this kind, without those whose replies were unusual.
   [[nodiscard]] std::vector<std::size_t> samples(Senders senders, Timing order) const;
   /// Returns why the request's races cannot be judged, or an empty text if they can.
@@ -96,6 +99,7 @@ class RaceEvidence {
   [[nodiscard]] std::vector<RaceDifference> compare_owners(const RacePlay& play, std::size_t sample) const;
   [[nodiscard]] std::vector<RaceDifference> compare_in_turn(const RacePlay& play) const;
   [[nodiscard]] std::vector<RaceDifference> compare_refused(const RacePlay& play) const;
+  [[nodiscard]] std::vector<RaceDifference> compare_unlike(const RacePlay& play) const;
 
   std::vector<RacePlay> plays_;
   std::vector<std::vector<RaceDifference>> differences_;  ///< It has an entry for each play.

@@ -28,6 +28,7 @@ void json_fields(JsonFields& json, ChangeReading& reading) {
   json.field_if_set("caches", reading.caches);
   json.field_if_set("atomic", reading.atomic);
   json.field_if_set("set_aside", reading.set_aside);
+  json.field_if_set("unlike", reading.is_unlike);
 }
 
 void json_fields(JsonFields& json, DatabaseCall& call) {

@@ -32,6 +32,7 @@ struct ChangeReading {
   bool atomic = false;              ///< The user says that a refused request is never half done.
   /// These columns changed too, but were taken for times or ids. Each is written as TABLE.COLUMN.
   std::vector<std::string> set_aside = {};
+  bool is_unlike = false;  ///< The second request of a pair is another command than the first.
 };
 
 enum class Senders : std::uint8_t { kNobody, kOne, kSameMark, kTwoMarks };

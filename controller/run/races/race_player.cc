@@ -111,6 +111,7 @@ void RacePlayer::send_next(Now now, RunOutput& output) {
   const std::size_t who = order_.play.timing == Timing::kReversed ? 1 - sent_ : sent_;
   ++sent_;
   Value::Map value{{"mark", cast_.marks.at(who)}};
+  if (who == 1) value["second"] = true;
   if (!before_.is_nil()) value["before"] = before_;
   requests_.send({make_op({}, kSendRequest, order_.play.request, std::move(value)), cast_.entries.at(who),
                   ExaminerClients::Purpose::kDrawn, plan_.client.operation_timeout + order_.hold, who},

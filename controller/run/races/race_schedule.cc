@@ -9,8 +9,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <array>
-
 namespace ordeal {
 namespace {
 
@@ -127,7 +125,7 @@ std::optional<PlayOrder> RaceSchedule::next_sample() const {
        {std::pair(Senders::kSameMark, Timing::kInTurn), std::pair(Senders::kTwoMarks, Timing::kInTurn),
         std::pair(Senders::kTwoMarks, Timing::kReversed), std::pair(Senders::kOne, Timing::kInTurn)}) {
     const std::int64_t missing = RaceEvidence::kSamples - std::ssize(evidence().samples(senders, timing));
-    if (missing <= 0) continue;
+    if (missing <= 0 || (senders == Senders::kSameMark && !evidence().has_double_clicks())) continue;
     if (tries(senders, timing, true) >= RaceEvidence::kSamples * 2) break;
     order.play = {round_.value().round, round_->request, senders, timing, true};
     order.lists_calls = senders == Senders::kOne && missing <= kListings;
@@ -250,7 +248,8 @@ void RaceSchedule::add_trial(RacePlay trial, const std::string& when, std::deque
 }
 
 void RaceSchedule::add_trials(RunOutput& output) {
-  constexpr std::array kPairs = {Senders::kSameMark, Senders::kTwoMarks};
+  std::vector<Senders> pairs = {Senders::kSameMark, Senders::kTwoMarks};
+  if (!evidence().has_double_clicks()) pairs = {Senders::kTwoMarks};
   const std::string request = round_.value().request;
   if (const std::string why = evidence().why_untestable(); !why.empty())
     return output.notes.push_back(fmt::format("{}: cannot be tested", request));
@@ -259,9 +258,9 @@ void RaceSchedule::add_trials(RunOutput& output) {
   const auto may_write = [is_hidden = std::ranges::none_of(calls, &DatabaseCall::may_write)](
                              const DatabaseCall& call) { return call.may_write || is_hidden; };
   std::deque<RacePlay> races;
-  for (const Senders senders : kPairs) add_trial({"", "", senders, Timing::kAtOnce}, "once", races);
+  for (const Senders senders : pairs) add_trial({"", "", senders, Timing::kAtOnce}, "once", races);
   for (const DatabaseCall& call : calls) {
-    for (const Senders senders : kPairs)
+    for (const Senders senders : pairs)
       add_trial({"", "", senders, Timing::kHeld, false, call}, call_name(call.text),
                 may_write(call) ? races : reads_);
     if (may_write(call))

@@ -112,9 +112,7 @@ class CommandClient {
     const MonotonicTime deadline = os::monotonic_now() + milliseconds(detail_number(request, "timeout_ms"));
     if (f == "setup") return set_up(request);
     if (f == kWriteCommand) return write(shell, f, detail_text(request, "value"), deadline);
-    if (f == kSendRequest)
-      return write(shell, request_command(detail_text(request, "key")),
-                   detail_text(request.member("value"), "mark"), deadline);
+    if (f == kSendRequest) return send_request(shell, request, deadline);
     if (f == kBeginPlay || f == kReadChange) return ok_with(races_.answer(shell, request, deadline));
     if (f == kTryRead) {
       const Result<CommandResult> tried = read_absent(shell, request.member("value"), deadline);
@@ -161,6 +159,14 @@ class CommandClient {
       answer["error"] = "the page says that the server is starting";
     }
     return answer;
+  }
+
+  [[nodiscard]] Value::Map send_request(const CommandShell& shell, const Value& request,
+                                        MonotonicTime deadline) {
+    std::string name = request_command(detail_text(request, "key"));
+    if (request.member("value").find("second") != nullptr && shell.has(name + kAgainstSuffix))
+      name += kAgainstSuffix;
+    return write(shell, name, detail_text(request.member("value"), "mark"), deadline);
   }
 
   [[nodiscard]] Value::Map check(const CommandShell& shell, MonotonicTime deadline) const {

@@ -69,7 +69,10 @@ std::optional<SystemCommand> read_shell_command(const YamlNode& node, const std:
   if (node.is_map()) {
     fields.insert(fields.end(), {text_field("in", command.component), texts_field("run", line)});
     read_map(node, path, fields);
-    if (run.is_null() && node.find("before") != nullptr) fail(node, path + " has `before`, but lacks `run`");
+    for (const char* step : {"before", "against"}) {
+      if (run.is_null() && node.find(step) != nullptr)
+        fail(node, fmt::format("{} has `{}`, but lacks `run`", path, step));
+    }
     if (run.is_null() || (command.component.empty() && node.find("in") != nullptr))
       fail(node, path + " needs a component and a command, as in {in: db, run: COMMAND}");
   } else {
@@ -125,7 +128,9 @@ std::string read_request(const YamlNode& node, const std::string& path, SystemDe
     fail(node,
          path + " needs another name. Use up to 32 lower-case letters, digits and hyphens, and not `write`");
   const std::string line = request_command(node.key);
-  line_field("", line, system, {line_field("before", line + kBeforeSuffix, system)}).second(node, path);
+  const std::vector<Field> steps = {line_field("before", line + kBeforeSuffix, system),
+                                    line_field("against", line + commands::kAgainstSuffix, system)};
+  line_field("", line, system, steps).second(node, path);
   if (!system.commands->lines.contains(line)) fail(node, path + " is empty");
   return node.key;
 }

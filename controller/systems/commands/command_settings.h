@@ -9,6 +9,9 @@ namespace ordeal::commands {
 /// `ordeal command-client FILE`. Only a run starts it, so the help does not list it.
 inline constexpr const char* kClientCommand = "command-client";
 
+/// After the name of a request, this names the command that the second user runs in its place.
+inline constexpr const char* kAgainstSuffix = ".against";
+
 /// A replica of a component of the private copy.
 struct Container {
   std::string component;

@@ -64,18 +64,21 @@ Result<Value::Map> RaceCommands::begin_play(const CommandShell& shell, const Val
   return Value::Map{{"before", JsonFields::value_of(*output)}};
 }
 
-Result<Value::Map> RaceCommands::read_change(const CommandShell& shell, MonotonicTime deadline) {
+Result<Value::Map> RaceCommands::read_change(const CommandShell& shell, const Value& request,
+                                             MonotonicTime deadline) {
   latest_.reset();
   if (!before_) return Error{ErrorCode::kUnavailable, "the program that reads the stores was replaced"};
   Result<Dump> now = dump(shell, deadline);
   if (!now.ok()) return now.error();
   latest_ = *std::move(now);
-  return Value::Map{{"reading", JsonFields::value_of(change_between(*before_, *latest_, marks_, settings_))}};
+  ChangeReading reading = change_between(*before_, *latest_, marks_, settings_);
+  reading.is_unlike = shell.has(request_command(detail_text(request, "key")) + kAgainstSuffix);
+  return Value::Map{{"reading", JsonFields::value_of(reading)}};
 }
 
 Value::Map RaceCommands::answer(const CommandShell& shell, const Value& request, MonotonicTime deadline) {
   Result<Value::Map> value = detail_text(request, "f") == kBeginPlay ? begin_play(shell, request, deadline)
-                                                                     : read_change(shell, deadline);
+                                                                     : read_change(shell, request, deadline);
   return value.ok() ? *std::move(value) : Value::Map{{"error", value.error().message}};
 }
 

@@ -18,7 +18,8 @@ class RaceCommands {
  private:
   [[nodiscard]] Result<Value::Map> begin_play(const CommandShell& shell, const Value& request,
                                               MonotonicTime deadline);
-  [[nodiscard]] Result<Value::Map> read_change(const CommandShell& shell, MonotonicTime deadline);
+  [[nodiscard]] Result<Value::Map> read_change(const CommandShell& shell, const Value& request,
+                                               MonotonicTime deadline);
   [[nodiscard]] Result<Dump> dump(const CommandShell& shell, MonotonicTime deadline);
 
   const Settings& settings_;

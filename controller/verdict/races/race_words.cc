@@ -49,11 +49,13 @@ std::string effect_words(const RaceDifference& difference) {
 
 }  // namespace
 
-std::string race_code(const RaceDifference& difference) {
+std::string race_code(const RacePlay& play, const RaceDifference& difference) {
   const Aspect aspect = difference.fact.aspect;
   const std::optional<double> found = amount_of(difference.found);
   const std::optional<double> right = amount_of(difference.right);
   const bool is_less = found && right && std::abs(*found) < std::abs(*right);
+  // Such a row has outlived the delete that it raced with.
+  if (aspect == Aspect::kAdded && play.reading.is_unlike && difference.right.empty()) return "leftover";
   if (aspect == Aspect::kAdded) return is_less ? "lost" : "duplicated";
   if (aspect == Aspect::kRemoved) return is_less ? "leftover" : "lost";
   if (aspect == Aspect::kDistinct && is_less) return "duplicated";
@@ -69,10 +71,14 @@ std::string race_sentence(const RacePlay& play, const std::vector<RaceDifference
   if (differences.size() > parts.size())
     parts.push_back("differed in " + plural(differences.size() - parts.size(), "further table"));
   const std::string effects = fmt::to_string(fmt::join(parts, ", and "));
-  const char* marks = play.senders == Senders::kSameMark ? "the same mark" : "different marks";
+  const std::string pair =
+      play.reading.is_unlike
+          ? fmt::format("the two different requests of `{}`", play.request)
+          : fmt::format("two requests `{}` with {}", play.request,
+                        play.senders == Senders::kSameMark ? "the same mark" : "different marks");
   std::string text = play.timing == Timing::kLostReply
                          ? fmt::format("one request `{}` {}", play.request, effects)
-                         : fmt::format("two requests `{}` with {} {}", play.request, marks, effects);
+                         : fmt::format("{} {}", pair, effects);
   const std::string call = play.call ? terminal_text(play.call->text) : "";
   if (play.timing == Timing::kLostReply) {
     text += fmt::format(". The reply to its call `{}` was lost", call);

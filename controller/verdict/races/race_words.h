@@ -6,7 +6,7 @@
 namespace ordeal::verdict {
 
 /// Returns the finding's code, for Witness::anomaly.
-[[nodiscard]] std::string race_code(const RaceDifference& difference);
+[[nodiscard]] std::string race_code(const RacePlay& play, const RaceDifference& difference);
 /// Requires: there is a difference.
 [[nodiscard]] std::string race_sentence(const RacePlay& play, const std::vector<RaceDifference>& differences);
 

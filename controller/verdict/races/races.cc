@@ -43,7 +43,7 @@ struct Showing {
 
   [[nodiscard]] const RacePlay& played() const { return round->evidence->plays()[play]; }
   [[nodiscard]] bool counts() const { return is_confirmed && difference.is_violation; }
-  [[nodiscard]] std::string code() const { return counts() ? race_code(difference) : kDiffers; }
+  [[nodiscard]] std::string code() const { return counts() ? race_code(played(), difference) : kDiffers; }
   [[nodiscard]] std::vector<RaceDifference> differences() const {
     std::vector<RaceDifference> all = {difference};
     all.append_range(further);
@@ -142,7 +142,8 @@ Value finding_value(const std::vector<Showing>& showings) {
   // The table of that write leads, because a log or a history usually only follows it.
   std::vector<RaceDifference> differences = shown.differences();
   std::ranges::stable_partition(differences, [&](const RaceDifference& each) {
-    return is_written_by_call(shown.played(), each) && race_code(each) == race_code(shown.difference);
+    return is_written_by_call(shown.played(), each) &&
+           race_code(shown.played(), each) == race_code(shown.played(), shown.difference);
   });
   Value::List rounds;
   for (const Showing& each : showings) rounds.emplace_back(each.round->name);

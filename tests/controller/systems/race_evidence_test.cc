@@ -166,6 +166,38 @@ TEST_F(Purchases, ADifferenceCountsAfterItsRepetitionsAndControls) {
   EXPECT_FALSE(evidence_.is_confirmed(lost, Senders::kSameMark)) << "it also happens in turn";
 }
 
+/// The first request comments on a post, and the second deletes the post with its comments.
+RacePlay comment_and_delete(Timing timing, Texts errors, int comments, int removed = 1) {
+  RacePlay made{"round", "comment", errors.size() == 1 ? Senders::kOne : Senders::kTwoMarks, timing,
+                timing <= Timing::kReversed};
+  made.errors = std::move(errors);
+  made.reading.is_unlike = true;
+  if (removed > 0) made.reading.change["posts"].removed = removed;
+  if (comments > 0) made.reading.change["comments"].added = comments;
+  return made;
+}
+
+TEST(RaceEvidence, TwoDifferentRequestsLeaveWhatOneOfTheirOrdersDoes) {
+  RaceEvidence evidence;
+  for (int i = 0; i < RaceEvidence::kSamples; ++i) {
+    evidence.add(comment_and_delete(Timing::kInTurn, {""}, 1, 0));
+    evidence.add(comment_and_delete(Timing::kInTurn, {"", ""}, 0));
+    evidence.add(comment_and_delete(Timing::kReversed, {"404", ""}, 0));
+  }
+  EXPECT_EQ(evidence.why_untestable(), "");
+  const auto result_of = [&](Texts errors, int comments, int removed = 1) -> std::string {
+    const auto all =
+        evidence.differences(comment_and_delete(Timing::kHeld, std::move(errors), comments, removed));
+    return all.empty() ? "ok" : all.front().is_violation ? "violation" : "differs";
+  };
+  EXPECT_EQ(result_of({"", ""}, 0), "ok");
+  EXPECT_EQ(result_of({"404", ""}, 0), "ok");
+  EXPECT_EQ(result_of({"", "409"}, 1, 0), "ok");
+  EXPECT_EQ(result_of({"", ""}, 1), "violation");
+  EXPECT_EQ(result_of({"404", ""}, 1), "violation");
+  EXPECT_EQ(result_of({"500", ""}, 1), "differs");
+}
+
 RacePlay invoices(Timing timing, int first, int second) {
   RacePlay made{"round", "bill", Senders::kSameMark, timing, timing == Timing::kInTurn};
   made.errors = {"", ""};
