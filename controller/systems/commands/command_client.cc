@@ -90,6 +90,7 @@ std::string connect_to(const std::string& address, const std::string& port, Dura
     return "the option `port` is not a number";
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> peer(found, &::freeaddrinfo);
   const os::Fd socket(::socket(peer->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (socket.get() < 0) return fmt::format("cannot open a socket: {}", std::strerror(errno));
   const timeval limit{timeout.ms() / 1000, timeout.ms() % 1000 * 1000 + 1};
   ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
   if (::connect(socket.get(), peer->ai_addr, peer->ai_addrlen) == 0) return {};

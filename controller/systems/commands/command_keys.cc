@@ -196,7 +196,9 @@ void read_commands(const YamlNode& node, const std::string& path, SystemDescript
   if (!node.is_map()) fail(node, path + " must be a map with `write` or `test`. Check the indentation");
   std::vector<Field> fields = {
       part_field("prepare", system, read_prepare),
-      value_field(kCheckCommand, system.check, read_shell_command, std::cref(system), std::vector<Field>())};
+      value_field(kCheckCommand, system.check, [&system](const YamlNode& check, const std::string& own) {
+        return read_shell_command(check, own, system);
+      })};
   if (has_load(node)) {
     for (Field& field : load_fields(system)) fields.push_back(std::move(field));
   } else {

@@ -13,6 +13,7 @@ using ::testing::ElementsAre;
 
 std::vector<std::string> entry_words(const Application& application) {
   std::vector<std::string> words;
+  words.reserve(application.entries.size());
   for (const Entry& entry : application.entries)
     words.push_back(
         fmt::format("{}{}:{}{}", entry.uses_tls ? "tls " : "", entry.component, entry.port, entry.path));
