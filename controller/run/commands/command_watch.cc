@@ -76,10 +76,11 @@ void CommandWatch::set_up(Now now, RunOutput& output) {
   own_.send({make_op({}, kSetUpAgain, {}), setups_.next(), Purpose::kProbe, timeout}, now, output);
 }
 
-void CommandWatch::follow_denials(const Op& completion) {
-  const int status = status_in_error(completion.error).value_or(0);
+void CommandWatch::follow_denials(const Op& event) {
+  if (event.f != kWriteCommand) return;
+  const int status = status_in_error(event.error).value_or(0);
   if (status == 401 || status == 403) ++denials_;
-  if (completion.type == OpType::kOk) denials_ = 0;
+  if (event.type == OpType::kOk) denials_ = 0;
 }
 
 /// A login may expire, or fail in a pipe that ends with 0. The system's time to recover goes on meanwhile, so
@@ -168,10 +169,14 @@ void CommandWatch::watch(Now now, bool no_fault, RunOutput& output) {
   is_fault_active_ = !no_fault;
   if (has_healed) begin_recovery(now.monotonic);
   if (is_fault_active_) progress_ = Progress::kOpen;
+  keep_login(now, output);
+  run_due(now, output);
+}
+
+void CommandWatch::keep_login(Now now, RunOutput& output) {
   take_replies(now.monotonic, output);
   renew_login(now.monotonic);
   set_up(now, output);
-  run_due(now, output);
 }
 
 }  // namespace ordeal

@@ -34,6 +34,10 @@ class CommandWatch : protected ExaminerPart {
   [[nodiscard]] bool has_given_up() const { return has_given_up_; }
   /// Call this after each step, from the beginning of the load on.
   void watch(Now now, bool no_fault, RunOutput& output);
+  /// Counts the writes in a row that lack a login. It ignores any other event.
+  void follow_denials(const Op& event);
+  /// Repeats `setup` if it is due. Call this in place of `watch` after run_final(), while writes go on.
+  void keep_login(Now now, RunOutput& output);
   /// Each command must work once more, as after a heal.
   void begin_recovery(MonotonicTime now);
   [[nodiscard]] Progress progress() const { return progress_; }
@@ -78,8 +82,6 @@ class CommandWatch : protected ExaminerPart {
   /// Records a call of `setup` or `read`. It is overdue if the command has not recovered in time.
   void record_call(const char* command, const ExaminerClients::Request& request, std::string error,
                    bool is_overdue, MonotonicTime now, RunOutput& output);
-  /// Counts the writes in a row that lack a login. Call it with each write that has ended.
-  void follow_denials(const Op& completion);
   void give_up(std::string_view code, std::string text);
   /// Ends the wait after a heal. With `has_waited`, the time until now counts as recovery.
   void settle(bool has_waited, MonotonicTime now, RunOutput& output);

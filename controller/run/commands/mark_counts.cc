@@ -53,7 +53,7 @@ class MarkCounts final : public CommandWatch {
 
   void recorded(const Op& event) override {
     footprints_.add(event, static_cast<std::size_t>(event.index));
-    if (event.f == kWriteCommand && event.type != OpType::kInvoke) follow_denials(event);
+    follow_denials(event);
     const auto calls = event.extra.find(kCallsMember);
     if (event.type == OpType::kOk && calls != event.extra.end() && write_number(event) > 0) {
       // The first line is left out, because it has only the exit code.

@@ -120,6 +120,8 @@ void Examiner::take_replies(MonotonicTime now, RunOutput& output) {
       if (completion.type == OpType::kOk && !first_served_) first_served_ = now;
       continue;
     }
+    // The history no longer gets these requests.
+    if (commands_ && stage_ >= Stage::kLastRound) commands_->follow_denials(completion);
     if (request.purpose == Purpose::kDrawn) workload_.completed(request.op, completion);
     if (request.purpose == Purpose::kDamage) damage_reads_.replied(reply, now);
     if (stage_ >= Stage::kFinalReads && stage_ <= Stage::kSecondReads) {
@@ -200,6 +202,8 @@ void Examiner::watch(Now now, bool no_fault, RunOutput& output) {
   if (!in_charge_) return;
   if (!std::exchange(fault_active_, !no_fault) && !no_fault) nodes_.fault_began();
   if (commands_ && stage_ <= Stage::kRecovery) commands_->watch(now, no_fault, output);
+  if (commands_ && (stage_ == Stage::kLastRound || stage_ == Stage::kShares))
+    commands_->keep_login(now, output);
   if (races_ != nullptr && stage_ == Stage::kLoad) return;  // Any other request would disturb a play.
   if (plan_.system.has_check && stage_ <= Stage::kRecovery) watch_invariant(now, no_fault, output);
   if (stage_ == Stage::kLoad ? !no_fault : faults_.is_restarting()) {

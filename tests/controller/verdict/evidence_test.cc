@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace ordeal::testing {
@@ -23,14 +24,15 @@ struct ShopTruth {
   Trait trait;
   const char* name;
   const char* outcome;  ///< as `outcome_of_shop` begins
-  bool has_control = true;
+  /// It is unset if the symptom shows only when it happens to meet one of the examiner's probes.
+  std::optional<bool> has_control = true;
 };
 
 constexpr std::array kShopTruths = {
     ShopTruth{Trait::kPlain, "plain", "valid", false},
     ShopTruth{Trait::kQuota, "quota", "vacuous without-faults"},
     ShopTruth{Trait::kLoginQuota, "login quota", "vacuous without-faults"},
-    ShopTruth{Trait::kExpiringLogin, "expiring login", "valid", false},
+    ShopTruth{Trait::kExpiringLogin, "expiring login", "valid", std::nullopt},
     ShopTruth{Trait::kLoginHidesFailure, "a login hides its failure", "valid", false},
     ShopTruth{Trait::kFirstPage, "first page", "vacuous without-faults"},
     ShopTruth{Trait::kRandomPage, "random page", "vacuous without-faults"},
@@ -106,7 +108,8 @@ TEST(Evidence, GivesEachShopItsVerdictAndPlaysAControlOnlyAfterASymptom) {
     const campaign::RunResult run = run_shop(scenario, seed);
     if (first == last) print_run(scenario.plan, run);
     EXPECT_EQ(outcome_of_shop(run.verdict), truth.outcome);
-    EXPECT_EQ(run.history.find_name(kControlResult).has_value(), truth.has_control);
+    const bool has_control = run.history.find_name(kControlResult).has_value();
+    EXPECT_EQ(has_control, truth.has_control.value_or(has_control));
     EXPECT_EQ(decide_again(scenario.plan, run).verdict, run.verdict.verdict);
     // These two go on losing in later rounds.
     if (truth.trait != Trait::kAlwaysLoses && truth.trait != Trait::kReusesNumbers)
@@ -123,6 +126,10 @@ TEST(Evidence, WithoutAControlTheGuessesDecideAndTheRunSaysSo) {
     EXPECT_EQ(record.verdict, expected);
     EXPECT_EQ(std::ranges::count(record.unchecked, "control", &Unchecked::code), 1);
   }
+}
+
+TEST(Evidence, ALoginThatExpiresAfterTheFinalCountIsRenewedToo) {
+  EXPECT_EQ(outcome_of_shop(run_shop(draw_shop(Trait::kExpiringLogin, 7631), 7631).verdict), "valid");
 }
 
 TEST(Evidence, ALongOutageComesLastAndHasItsOwnName) {
