@@ -2,6 +2,7 @@
 
 #include "nemesis/agent/capabilities.h"
 #include "nemesis/agent/confinement.h"
+#include "nemesis/agent/helper_process.h"
 #include "nemesis/agent/http_server.h"
 #include "nemesis/agent/mechanisms.h"
 #include "nemesis/agent/metrics.h"
@@ -219,6 +220,7 @@ class Running {
 
 Status run_agent(const Options& options) {
   ::signal(SIGPIPE, SIG_IGN);
+  if (options.target.pid != 0) look_for_foreign_init();
   auto token = read_token(options.token_file);
   if (!token) return token.error();
   const auto lock = lock_state(options.state);

@@ -14,10 +14,17 @@ namespace {
 
 constexpr Duration kHelperDeathLimit = seconds(10);
 
+bool is_init_foreign = false;
+
 }  // namespace
 
 bool has_foreign_init() {
-  return getppid() == 0 && getpid() != 1;
+  return is_init_foreign;
+}
+
+void look_for_foreign_init() {
+  // A parent outside the namespace has no id in it.
+  is_init_foreign = getppid() == 0 && getpid() != 1;
 }
 
 Status HelperProcess::start(const std::string& name, std::vector<std::string> arguments, int channel) {

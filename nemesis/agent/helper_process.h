@@ -10,10 +10,12 @@
 
 namespace ordeal::agent {
 
-/// Whether the agent has joined the process namespace of another container. Its orphans would go to that
+/// Whether the agent has joined the process namespace of its target's container. Its orphans would go to that
 /// container's first process, and PostgreSQL, for one, takes the SIGKILL of any child for a crash. So its
 /// helpers are its siblings there, and the container runtime reaps them.
 [[nodiscard]] bool has_foreign_init();
+/// For an agent with --target-pid, before it starts any helper or thread.
+void look_for_foreign_init();
 
 class HelperProcess {
  public:
