@@ -54,6 +54,7 @@ void MetricSampler::run_due(MonotonicTime until) {
       verdict::MetricSample sample = server_.read(limits_.metrics[i], answer);
       sample.limit = i;
       sample.time = now - MonotonicTime();
+      sample.took = os::monotonic_now() - now;
       // Ignored: a sample that is missing never counts as a pass.
       static_cast<void>(os::write_all(log_.get(), print_json(verdict::encode_sample(sample)) + "\n"));
       due_[i] = now + kMetricSampleEvery;

@@ -42,6 +42,9 @@ std::string failure_of(const env::HttpAnswer& answer, const Value& body) {
                        kPrometheusLogin);
   if (const std::string error = detail_text(body, "error"); !error.empty())
     return "the query failed: " + error;
+  if (answer.status / 100 == 3)
+    return "the server answered with a redirect, which Ordeal does not follow. Put its target into "
+           "expect.metrics.url";
   if (answer.status != 200 || detail_text(body, "status") != "success")
     return fmt::format("the server answered {}, without the result of a query. Check expect.metrics.url",
                        answer.status);

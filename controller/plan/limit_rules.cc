@@ -4,6 +4,7 @@
 #include "workloads/options.h"
 
 #include <array>
+#include <cctype>
 #include <charconv>
 #include <cmath>
 
@@ -11,6 +12,7 @@ namespace ordeal {
 namespace {
 
 constexpr std::size_t kMetricLimitsMax = 20;
+constexpr Duration kLagMax = seconds(3600);
 
 std::optional<double> finite_number(std::string_view text) {
   double number = 0;
@@ -52,9 +54,35 @@ LatencyLimit read_percentile(const YamlNode& member, const std::string& path, bo
           yaml::read_duration(member, path + "." + member.key), is_after};
 }
 
-/// The longest range, such as [5m], outside of the query's quoted texts.
+/// Reads a length of PromQL, such as 1h30m or 90, from the start of the text. Zero: there is none.
+Duration promql_length(std::string_view text) {
+  constexpr std::array<std::pair<std::string_view, double>, 8> kUnits = {{{"ms", 1e-3},
+                                                                          {"s", 1},
+                                                                          {"m", 60},
+                                                                          {"h", 3600},
+                                                                          {"d", 86'400},
+                                                                          {"w", 604'800},
+                                                                          {"y", 31'536'000},
+                                                                          {"", 1}}};
+  constexpr double kSecondsMax = 1e9;
+  text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
+  double total = 0;
+  for (double number = 0; !text.empty() && std::isdigit(static_cast<unsigned char>(text.front())) != 0;) {
+    text = {std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed).ptr, text.end()};
+    const auto& [name, length] =
+        *std::ranges::find_if(kUnits, [&](const auto& unit) { return text.starts_with(unit.first); });
+    text.remove_prefix(name.size());
+    total += number * length;
+  }
+  return milliseconds(std::llround(std::min(total, kSecondsMax) * 1000));
+}
+
+/// How far back the query may look: its longest range, subquery and offset together, outside of quoted texts.
 Duration longest_range(std::string_view query) {
-  Duration longest;
+  constexpr std::string_view kOffset = "offset ";
+  Duration range;
+  Duration subquery;
+  Duration offset;
   char quote = 0;
   for (std::size_t i = 0; i < query.size(); ++i) {
     if (quote != 0) {
@@ -63,11 +91,13 @@ Duration longest_range(std::string_view query) {
     } else if (std::string_view("\"'`").contains(query[i])) {
       quote = query[i];
     } else if (query[i] == '[') {
-      const auto range = parse_duration(query.substr(i + 1, query.find_first_of(":]", i) - i - 1));
-      if (range.ok()) longest = std::max(longest, *range);
+      Duration& longest = query.find(':', i) < query.find(']', i) ? subquery : range;
+      longest = std::max(longest, promql_length(query.substr(i + 1)));
+    } else if (query.substr(i).starts_with(kOffset)) {
+      offset = std::max(offset, promql_length(query.substr(i + kOffset.size())));
     }
   }
-  return longest;
+  return range + subquery + offset;
 }
 
 /// The message never quotes the URL, which may have a password.
@@ -77,22 +107,26 @@ Problem check_prometheus_url(std::string_view url) {
       {unless(!url.contains('@'), "expect.metrics.url",
               "has a login, but plans are stored with their runs. Remove it, and set the variable "
               "ORDEAL_PROMETHEUS_LOGIN to USER:PASSWORD"),
-       unless(is_plain && (url.starts_with("http://") || url.starts_with("https://")), "expect.metrics.url",
-              "must be the address of a Prometheus server, such as http://localhost:9090")});
+       unless(
+           is_plain && (url.starts_with("http://") || url.starts_with("https://")) && !url.ends_with("://"),
+           "expect.metrics.url",
+           "must be the address of a Prometheus server, such as http://localhost:9090")});
 }
 
 Problem check_metric_limits(const LimitsPlan& limits) {
   Duration range;
   for (const MetricLimit& limit : limits.metrics) range = std::max(range, longest_range(limit.query));
-  return first_problem(
-      {check_prometheus_url(limits.url),
-       unless(limits.metrics.size() <= kMetricLimitsMax, "expect.metrics",
-              fmt::format("has more than {} queries. Combine some", kMetricLimitsMax)),
-       unless(limits.lag > range, "expect.metrics.lag",
-              fmt::format("must be the scrape interval plus the longest range of a query, which is {}. With "
-                          "scrapes every 15s, write {}",
-                          print_duration(range), print_duration(range + seconds(15)))),
-       check_range("expect.metrics.lag", limits.lag, Duration(), seconds(3600))});
+  return first_problem({check_prometheus_url(limits.url),
+                        unless(limits.metrics.size() <= kMetricLimitsMax, "expect.metrics",
+                               fmt::format("has more than {} queries. Combine some", kMetricLimitsMax)),
+                        unless(range < kLagMax, "expect.metrics",
+                               "has a query that looks back an hour or more, so it cannot tell one round "
+                               "from another. Shorten its range"),
+                        unless(limits.lag > range, "expect.metrics.lag",
+                               fmt::format("must be set to the scrape interval plus the time that a query "
+                                           "looks back. That time is {}, so with scrapes every 15s, write {}",
+                                           print_duration(range), print_duration(range + seconds(15)))),
+                        check_range("expect.metrics.lag", limits.lag, Duration(), kLagMax)});
 }
 
 /// Such as "during: [A, B], after: [C]", where `brackets` is "[]".

@@ -58,9 +58,16 @@ void require_rest(const LimitRound& round, Duration rest, LimitCheck& check) {
 struct TimedRequest {
   Duration began;  ///< as planned, in an open loop
   Duration ended;
+  bool has_timed_out = false;  ///< then `ended` is at least just beyond the limit
 
   [[nodiscard]] Duration length() const { return ended - began; }
 };
+
+/// An attempt, or the server, may give up long before the operation's own time is over.
+bool names_timeout(std::string_view error) {
+  const std::string text = ascii_lower(error);
+  return text.contains("timeout") || text.contains("timed out");
+}
 
 /// In the order of their start. A quick refusal is left out, or a system that is down would look fast.
 std::vector<TimedRequest> timed_requests(const RoundFacts& facts, Duration limit) {
@@ -76,7 +83,10 @@ std::vector<TimedRequest> timed_requests(const RoundFacts& facts, Duration limit
                          row.completed() ? history.time(row.complete) : report::last_time(history)};
     const bool is_answered = row.completed() && is_served(history, row.complete);
     // A client that gives up before the limit must not hide a slow answer.
-    if (!is_answered && request.ended - sent >= facts.plan.client.operation_timeout)
+    request.has_timed_out =
+        !is_answered && (request.ended - sent >= facts.plan.client.operation_timeout ||
+                         (row.completed() && names_timeout(history.op(row.complete).error)));
+    if (request.has_timed_out)
       request.ended = std::max(request.ended, request.began + limit + nanoseconds(1));
     if (is_answered || request.length() > limit) requests.push_back(request);
   }
@@ -107,6 +117,8 @@ LimitCheck check_latency(const RoundFacts& facts, const LatencyLimit& limit, con
                    limit.is_after ? round.end : std::min(round.proven_to, round.end)};
   std::vector<Duration> all;
   std::vector<Duration> undisturbed;
+  std::size_t timeouts = 0;
+  std::optional<Duration> first_slow;
   for (const TimedRequest& request : requests) {
     if (request.began > check.to) break;
     // After a heal, the next fault may hold up the last requests. Only their wait until then counts.
@@ -116,6 +128,8 @@ LimitCheck check_latency(const RoundFacts& facts, const LatencyLimit& limit, con
                        : request.ended < check.from || request.began + limit.max < round.result.began)
       continue;
     all.push_back(length);
+    if (request.has_timed_out) ++timeouts;
+    if (length > limit.max && !first_slow) first_slow = request.began + limit.max;
     if (!stalls.disturb(request.began, request.ended)) undisturbed.push_back(length);
   }
   if (limit.is_after) require_rest(round, settle + kLimitWatchMin, check);
@@ -128,9 +142,15 @@ LimitCheck check_latency(const RoundFacts& facts, const LatencyLimit& limit, con
   check.why = fmt::format("was {} over {}", report::length_words(measured), plural(all.size(), "request"));
   if (measured <= limit.max) return check;
   const bool is_proven = !undisturbed.empty() && percentile_of(undisturbed, limit.share) > limit.max;
+  // Nobody knows how long a request would have taken that timed out.
+  const bool is_unknown = timeouts > 0 && measured == limit.max + nanoseconds(1);
   conclude_check(check, is_proven ? LimitOutcome::kBroken : LimitOutcome::kStalled,
-                 fmt::format("{}, above the limit of {}", check.why, print_duration(limit.max)));
-  check.cause = {check.from, check.from};
+                 is_unknown ? fmt::format("was above the limit of {}, because {} of {} timed out",
+                                          print_duration(limit.max), timeouts, plural(all.size(), "request"))
+                            : fmt::format("{}, above the limit of {}", check.why, print_duration(limit.max)));
+  const Duration shown = std::max(std::min(first_slow.value_or(check.from), check.to - milliseconds(1)),
+                                  check.from + milliseconds(1));
+  check.cause = {shown, shown};
   if (was_slow_before(requests, limit, round.result.began))
     conclude_check(check, LimitOutcome::kUndecided, check.why + ", as it already was before the fault");
   return check;
@@ -169,19 +189,20 @@ std::string breach_text(const MetricLimit& limit, const MetricSample& sample, do
 /// Why the samples cannot show that the limit held throughout the check. Empty: they can.
 std::string missing_data(const LimitCheck& check, const std::vector<MetricSample>& samples,
                          Duration gap_max) {
-  Duration seen = check.from;
-  bool has_any = false;
+  // Only a sample from the end of the check can show what happened last.
+  const Duration end = check.to - kMetricSampleEvery * 3 / 2;
+  std::optional<Duration> seen;
   for (auto sample = std::ranges::lower_bound(samples, check.from, {}, &MetricSample::time);
-       sample != samples.end() && sample->time <= std::min(check.to, seen + gap_max); ++sample) {
+       sample != samples.end() && sample->time <= seen.value_or(check.from) + gap_max; ++sample) {
+    if (sample->time > check.to && seen >= end) break;
     if (!sample->problem.empty())
       return fmt::format("has no data at {:.1f}s: {}", sample->time.seconds(),
                          terminal_text(sample->problem, 300));
     seen = sample->time;
-    has_any = true;
   }
-  return has_any && check.to <= seen + gap_max
-             ? ""
-             : fmt::format("has no data after {:.1f}s: Prometheus did not answer in time", seen.seconds());
+  return seen >= end ? ""
+                     : fmt::format("has no data after {:.1f}s: Prometheus did not answer in time",
+                                   seen.value_or(check.from).seconds());
 }
 
 /// Only a breach that begins after the fault does can be its effect.
@@ -193,9 +214,14 @@ void find_breach(const MetricLimit& limit, const std::vector<MetricSample>& samp
     const std::optional<double> value = breach_of(limit, sample);
     if (value ? sample.time < check.round.began : sample.problem.empty()) is_old = value.has_value();
     if (!value || sample.time < check.from) continue;
+    if (sample.time + sample.took > check.to) {
+      conclude_check(check, LimitOutcome::kUndecided,
+                     breach_text(limit, sample, *value) + ", but Prometheus answered only after this round");
+      return;
+    }
     if (!is_old) {
       conclude_check(check, LimitOutcome::kBroken, breach_text(limit, sample, *value));
-      check.cause = {sample.time - delay, sample.time};
+      check.cause = {sample.time - delay, sample.time + sample.took};
       return;
     }
     conclude_check(check, LimitOutcome::kUndecided,

@@ -23,7 +23,9 @@ std::optional<double> breach_of(const MetricLimit& limit, const MetricSample& sa
 }
 
 Value encode_sample(const MetricSample& sample) {
-  Value::Map map{{"limit", static_cast<std::int64_t>(sample.limit)}, {"time_ns", sample.time.ns()}};
+  Value::Map map{{"limit", static_cast<std::int64_t>(sample.limit)},
+                 {"time_ns", sample.time.ns()},
+                 {"took_ns", sample.took.ns()}};
   if (sample.low) map["low"] = *sample.low;
   if (sample.high) map["high"] = *sample.high;
   if (!sample.series.empty()) map["series"] = sample.series;
@@ -37,7 +39,8 @@ MetricSample decode_sample(const Value& value) {
           sampled_number(value, "low"),
           sampled_number(value, "high"),
           detail_text(value, "series"),
-          detail_text(value, "problem")};
+          detail_text(value, "problem"),
+          Duration(detail_number(value, "took_ns"))};
 }
 
 std::vector<Op> sample_lines(std::span<const MetricSample> samples, std::size_t events, Duration end) {

@@ -23,6 +23,7 @@ struct MetricSample {
   std::optional<double> high = {};
   std::string series = {};   ///< the labels of a series that breaks the limit
   std::string problem = {};  ///< why the sample cannot show that the limit held. Empty: it can
+  Duration took = {};  ///< until the answer. Prometheus has evaluated the query at some moment of that time
 };
 
 /// The value that breaks the limit, if any.

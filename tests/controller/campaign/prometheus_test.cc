@@ -44,8 +44,13 @@ TEST(LimitsPlan, SaysWhatIsWrong) {
       {"metrics: {url: 'http://p', lag: 5s, during: [{query: up}]}", "needs a query, and a min or a max"},
       {"metrics: {url: 'http://p', lag: 5s, during: [{query: up, max: 5%}]}", "Write a number"},
       {"metrics: {url: 'http://p', lag: 5s, during: [{query: up, min: 2, max: 1}]}", "min above its max"},
-      {"metrics: {url: 'http://p', during: [{query: up, min: 1}]}", "lag must be the scrape interval"},
-      {"metrics: {url: 'http://p', lag: 1m, during: [{query: 'rate(e[5m:1s])', min: 1}]}", "which is 5m"},
+      {"metrics: {url: 'http://p', during: [{query: up, min: 1}]}", "lag must be set to the scrape interval"},
+      {"metrics: {url: 'http://p', lag: 1m, during: [{query: 'rate(e[5m:1s])', min: 1}]}", "time is 5m"},
+      {"metrics: {url: 'http://p', lag: 1m, during: [{query: 'e offset 1m30s', min: 1}]}", "time is 90s"},
+      {"metrics: {url: 'http://p', lag: 90s, during: [{query: 'f(rate(e[1m])[1m:5s])', min: 1}]}",
+       "time is 2m"},
+      {"metrics: {url: 'http://p', lag: 1m, during: [{query: 'rate(e[1d])', min: 1}]}", "Shorten its range"},
+      {"metrics: {url: 'http://', lag: 5s, during: [{query: up, min: 1}]}", "such as http://localhost:9090"},
       {"metrics: {url: 'p:9090', lag: 5s, during: [{query: up, min: 1}]}", "such as http://localhost:9090"},
       {"metrics: {url: 'http://me:hunter2@p', lag: 5s, during: [{query: up, min: 1}]}", kPrometheusLogin}};
   for (const auto& [limits, message] : refusals) {

@@ -89,6 +89,7 @@ class LimitedRun {
   }
 
   std::string said;
+  std::string error = "refused";  ///< of the requests that are not served
 
  private:
   void add(Op op, OpType type, std::int64_t at_ms) {
@@ -104,7 +105,7 @@ class LimitedRun {
       Op op = make_op(ProcessId(at), "read", "x");
       op.node = NodeId(2);
       add(op, OpType::kInvoke, at + 2);
-      op.error = outcome == OpType::kOk ? "" : "refused";
+      op.error = outcome == OpType::kOk ? "" : error;
       add(op, outcome, at + 2 + length_ms);
     }
     std::ranges::stable_sort(events_, {}, &Op::time);
@@ -170,6 +171,27 @@ TEST(MetricLimits, NeverPassWithoutData) {
   EXPECT_EQ(LimitedRun(kErrorsAfter).outcome(), "vacuous: inconclusive inconclusive inconclusive");
 }
 
+TEST(MetricLimits, NeedASampleFromTheEndOfTheRound) {
+  const auto until = [](std::int64_t end) {
+    return [=](std::int64_t second) {
+      return second < end ? std::optional(LimitedRun::reading(0)) : std::nullopt;
+    };
+  };
+  EXPECT_EQ(LimitedRun(kErrorsDuring).sample(until(60)).outcome(), "valid: passed passed passed");
+  EXPECT_EQ(LimitedRun(kErrorsDuring).sample(until(58)).outcome(), "vacuous: passed passed inconclusive");
+}
+
+TEST(MetricLimits, BlameNoRoundForAnAnswerThatMayDescribeTheNext) {
+  const auto late = [](std::int64_t second) {
+    verdict::MetricSample sample = LimitedRun::reading(second == 28 ? 7 : 0);
+    sample.took = milliseconds(2500);
+    return sample;
+  };
+  LimitedRun run(kErrorsAfter);
+  EXPECT_THAT(run.sample(late).outcome(), HasSubstr("vacuous: inconclusive"));
+  EXPECT_THAT(run.said, HasSubstr("answered only after this round"));
+}
+
 TEST(MetricLimits, ThatNoRoundCouldCheckMakeTheRunVacuous) {
   EXPECT_EQ(LimitedRun(kErrorsDuring, {}).high(0, 0).outcome(), "vacuous:");
   EXPECT_EQ(LimitedRun(kErrorsAfter, {60}).high(0, 0).outcome(), "vacuous: inconclusive");
@@ -200,6 +222,13 @@ TEST(LatencyLimits, CountTimeoutsAsSlowAndQuickRefusalsNotAtAll) {
             "invalid: passed failed passed");
   EXPECT_EQ(LimitedRun("latency: {during: {p50: 100ms}}", {30}).slow(30, 35, 1, OpType::kFail).outcome(),
             "vacuous: inconclusive");
+}
+
+TEST(LatencyLimits, CountATimeoutThatIsShorterThanTheLimit) {
+  LimitedRun run("latency: {during: {p90: 500ms}}");
+  run.error = "Read timed out";
+  EXPECT_EQ(run.slow(31, 32, 300, OpType::kInfo).outcome(), "invalid: passed failed passed");
+  EXPECT_THAT(run.said, HasSubstr("above the limit of 500ms, because 10 of 50 requests timed out"));
 }
 
 TEST(LatencyLimits, AfterAHealIgnoreTheTimeToSettleAndTheNextFault) {

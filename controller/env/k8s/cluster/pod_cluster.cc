@@ -303,11 +303,16 @@ void PodCluster::note_search(Member& member) {
       !std::exchange(member.strayed, false))
     return;
   // An attached agent has the least weight on its machine's processors, and cannot be given more.
-  const std::string how =
-      pod_of(member).ready && pod_of(member).runs(member.agent)
-          ? "the silence of its agent, which left no majority. Kubernetes says that its pod "
-            "runs, so its machine is either lost or too busy"
-          : "the loss of its pod, which left no majority";
+  const Pod pod = pod_of(member);
+  std::string how = "the loss of its pod, which left no majority";
+  if (pod.ready && pod.runs(member.agent)) {
+    how =
+        "the silence of its agent, which left no majority. Kubernetes says that its pod runs, so its machine "
+        "is either lost or too busy";
+  } else if (pod.ready && !pod.deleted && pod.uid == member.pod_uid && pod.runs(member.container) &&
+             pod.container(member.container).id == member.node_id) {
+    how = "the end of its agent, which left no majority. The pod itself still runs";
+  }
   deaths_.push_back({member.node, how, NodeDeath{member.node, how, "", true}});
 }
 
