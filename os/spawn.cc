@@ -70,10 +70,12 @@ bool bind_privately(const std::vector<BindMount>& mounts) {
 bool join_mounts(const std::string& process) {
   if (process.empty()) return true;
   const int folder = ::open(process.c_str(), O_PATH | O_CLOEXEC);
+  if (folder < 0) return false;
   const int root = ::openat(folder, "root", O_PATH | O_CLOEXEC);
   const int cwd = ::openat(folder, "cwd", O_PATH | O_CLOEXEC);
+  if (root < 0 || cwd < 0) return false;
   return ::setns(::openat(folder, "ns/mnt", O_RDONLY | O_CLOEXEC), CLONE_NEWNS) == 0 && ::fchdir(root) == 0 &&
-         ::chroot(".") == 0 && ::fchdir(cwd) == 0;
+         ::chroot(".") == 0 && ::chdir("/") == 0 && ::fchdir(cwd) == 0;
 }
 
 /// False, with errno set, when a step failed.

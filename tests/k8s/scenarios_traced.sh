@@ -93,8 +93,8 @@ traced_process_one() {
   local time_of=time_by_sql
   patroni_image
   k run solo-0 --image k8s-lab.local/patroni:1 --labels app=solo --overrides '{"spec": {"securityContext": {"runAsUser": 1001}}}' \
-    --command -- sh -c 'PATH=$PATH:/usr/lib/postgresql/15/bin; initdb -N -U postgres --locale C /tmp/pg &&
-      echo host all all all trust >> /tmp/pg/pg_hba.conf && exec postgres -D /tmp/pg -k /tmp -h "*"'
+    --command -- sh -c 'cd /usr/lib/postgresql/15/bin && ./initdb -N -U postgres --locale C /tmp/pg &&
+      echo host all all all trust >> /tmp/pg/pg_hba.conf && exec ./postgres -D /tmp/pg -k /tmp -h "*"'
   eventually is_ahead solo-0 0
   web_plan 10m 'at: 1s, for: 9m, fault: clock, shape: jump-forward, by: 10m, target: n1' \
     'at: 1s, for: 9m, fault: partition, target: n1, to: 192.0.2.1'
