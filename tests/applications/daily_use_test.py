@@ -77,6 +77,7 @@ class Long(DailyUse):
         self.assertEqual(command, [*RUN, "--only", "kill worker", "--tries", "20"])
         alone = self.ordeal(*command, **LOSSY)
         self.assertEqual(alone.returncode, 1, alone.stdout)
+        self.assertEqual(len(re.findall(r"(?m)^verdict: invalid", alone.stdout)), 1, alone.stdout)
         entry = re.search(r"(?m)^  - \{round: .*", alone.stdout)[0].replace("WHY", '"<b>not now</b>"')
         with (self.folder / "desk/system.yaml").open("a") as system:
             system.write(f"known:\n{entry}\n")

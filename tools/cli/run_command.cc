@@ -210,7 +210,8 @@ int run_each_seed(campaign::CampaignOptions run, const RunCommandOptions& option
                                recorded_errors().size() > errors ? recorded_errors().back() : "",
                                os::monotonic_now() - began});
     // A set-up that fails would fail for every seed.
-    if (options.seeds && (rows.back().exit_code == kExitInvalid || rows.back().verdict.empty())) break;
+    const bool ends_at_failure = options.seeds || options.tries > 1;
+    if (ends_at_failure && (rows.back().exit_code == kExitInvalid || rows.back().verdict.empty())) break;
   }
   fmt::print("{}", run_table(std::move(rows)));
   return worst;
