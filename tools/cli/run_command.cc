@@ -164,7 +164,8 @@ int failed(const Error& error) {
   return exit_with("run", error, Stage::kRun);
 }
 
-TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metrics, bool is_only_run) {
+TableRow run_and_print(const campaign::CampaignOptions& run, const RunCommandOptions& options,
+                       MetricsExport& metrics) {
   Duration checking;
   const Result<campaign::RunResult> result = [&] {
     RunPrinter printer(run.plan);
@@ -176,7 +177,10 @@ TableRow run_and_print(const campaign::CampaignOptions& run, MetricsExport& metr
   if (!result.ok()) return {run.seed(), failed(result.error()), "", "", ""};
   TableRow row = record_run(*result);
   print_run_result(*result);
-  if (is_only_run && !campaign::interrupted()) fmt::print("{}", step_after_run(run, *result, checking));
+  // A try that fails is the last one, and stands for all of them.
+  const bool is_whole_result =
+      options.test_count == 1 || (options.tries > 1 && row.exit_code == kExitInvalid);
+  if (is_whole_result && !campaign::interrupted()) fmt::print("{}", step_after_run(run, *result, checking));
   if (!result->info.inspect.empty())
     print_line("shell before the violation: " + report::command_words(result->info.inspect));
   if (!result->agreement.ok()) row.exit_code = failed(result->agreement.error());
@@ -203,7 +207,7 @@ int run_each_seed(campaign::CampaignOptions run, const RunCommandOptions& option
     if (count > 1) fmt::print("run {} of {}\n", offset + 1, count);
     const MonotonicTime began = os::monotonic_now();
     const std::size_t errors = recorded_errors().size();
-    rows.push_back(run_and_print(run, metrics, /*is_only_run=*/count == 1));
+    rows.push_back(run_and_print(run, options, metrics));
     worst = worst_exit(worst, rows.back().exit_code);
     if (shard != nullptr)
       shards::log_run(*shard, {run.seed(), rows.back().exit_code, shards::run_of_report(rows.back().report),
