@@ -1,6 +1,7 @@
 // A run proves nothing unless it had the operations, the faults and the heals that its plan expects.
 
 #include "controller/plan/expectations.h"
+#include "common/user_text.h"
 #include "controller/plan/listed_faults.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/tally.h"
@@ -62,10 +63,13 @@ void judge_counts(const Plan& plan, const LoadCounts& counts, bool healed,
            std::min<std::uint64_t>(count, plan.standing_faults.size() + faults.came_back + faults.restarts);
   };
   if (asked && without_standing(faults.verified) + faults.unknown < plan.expect_faults) {
-    reasons.emplace_back(
-        "too-few-faults",
-        fmt::format("only {} of {} faults took effect, but the plan expects at least {}",
-                    without_standing(faults.verified), without_standing(faults.asked), plan.expect_faults));
+    const std::uint64_t effective = without_standing(faults.verified);
+    const std::uint64_t injected = without_standing(faults.asked);
+    const std::string count = effective == injected
+                                  ? "the run ended after " + plural(injected, "fault")
+                                  : fmt::format("only {} of {} faults took effect", effective, injected);
+    reasons.emplace_back("too-few-faults",
+                         fmt::format("{}, but the plan expects at least {}", count, plan.expect_faults));
   } else if (faults.verified + faults.skipped < faults.asked && !counts.missed.empty()) {
     // A random fault that finds nothing to act on voids only its own round.
     reasons.emplace_back("fault-unverified",

@@ -29,8 +29,7 @@ std::optional<Finding> live_finding(const RunSummary& summary, const std::vector
   finding.verdict = Verdict::kInvalid;
   finding.anomaly = "non-linearizable";
   if (summary.stopped_at_violation) {
-    finding.why = fmt::format("the load was stopped after {} because of a violation at {}",
-                              to_text(summary.progress.elapsed), to_text(*violation));
+    finding.why = fmt::format("the load was stopped after a violation at {}", to_text(*violation));
     return finding;
   }
   const auto invalid = [](const Finding& each) {

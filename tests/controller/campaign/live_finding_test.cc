@@ -33,8 +33,7 @@ TEST(LiveFinding, SaysWhenAndByWhat) {
   const auto finding = live_finding(stopped(), {found(Verdict::kInvalid)});
   ASSERT_TRUE(finding);
   EXPECT_EQ(finding->verdict, Verdict::kInvalid);
-  EXPECT_EQ(finding->why,
-            "the load was stopped after 11.000s because of a violation at 12.300s: stale read of key r4");
+  EXPECT_EQ(finding->why, "the load was stopped after a violation at 12.300s: stale read of key r4");
   EXPECT_FALSE(live_finding(RunSummary(), {found(Verdict::kValid)}));
 }
 

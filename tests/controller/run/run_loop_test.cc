@@ -472,6 +472,10 @@ TEST(RunLoop, AnInterruptHealsReadsAndFinishes) {
   EXPECT_THAT(ran.summary.vacuous,
               ::testing::Contains(FieldsAre("interrupted", "interrupted in phase load")));
   EXPECT_EQ(ran.history.back().f, "read");
+  plan.fault_events.push_back(event(seconds(40), seconds(1), {"pause", "", "one"}));
+  plan.expect_faults = 2;
+  EXPECT_THAT(texts_of(drive(plan, 1, script).summary.vacuous),
+              ::testing::Contains("the run ended after 1 fault, but the plan expects at least 2"));
 }
 
 TEST(RunLoop, AnInterruptBeforeTheLoadEndsTheRun) {
