@@ -65,7 +65,7 @@ RunEntry read_entry(const fs::path& root, std::string id, WallTime now) {
     entry.verdict = or_note_problem(verdict.ok() ? parse_verdict(*verdict) : verdict.error(), entry);
   if (entry.verdict) {
     entry.state = RunState::kFinished;
-  } else if (is_fresh(path / file_names::kLive, now)) {
+  } else if (is_fresh(path / file_names::kLive, now) || RunLock::look(path) == RunLock::Holder::kLives) {
     entry.state = RunState::kRunning;
   }
   return entry;

@@ -104,7 +104,7 @@ class RunDirectory {
 };
 
 enum class RunState : std::uint8_t {
-  kRunning,      ///< live.json is fresh
+  kRunning,      ///< its process holds the lock, or live.json is fresh
   kFinished,     ///< has a verdict
   kInterrupted,  ///< neither: the controller was killed, or stopped before it could judge
 };

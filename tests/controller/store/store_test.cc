@@ -156,7 +156,11 @@ TEST(Store, AnAbsentRootIsEmptyAndAFileIsAnError) {
 TEST(Store, TellsARunningRunFromAKilledOne) {
   const TemporaryDirectory temporary;
   const Store store(temporary.path());
-  const RunDirectory run = store.create("a", kStarted).value();
+  std::optional<RunDirectory> locked = store.create("a", kStarted).value();
+  const RunDirectory run(locked->path(), locked->id());
+  EXPECT_EQ(store.find(run.id(), store_now()).value().state, RunState::kRunning)
+      << "before its first live.json";
+  locked.reset();
   ASSERT_TRUE(write_live(run.path(), {}).ok());
   EXPECT_EQ(store.find(run.id(), store_now()).value().state, RunState::kRunning);
   EXPECT_EQ(store.find(run.id(), store_now() + kLiveFor * 2).value().state, RunState::kInterrupted);
@@ -167,7 +171,8 @@ TEST(Store, TellsARunningRunFromAKilledOne) {
 TEST(Store, OpensARunWhoseDocumentsAreHalfWritten) {
   const TemporaryDirectory temporary;
   const Store store(temporary.path());
-  const RunDirectory run = store.create("a", kStarted).value();
+  const std::string id = store.create("a", kStarted).value().id();
+  const RunDirectory run(store.root() / id, id);
   ASSERT_TRUE(os::replace_file(run.path() / file_names::kRunInfo, R"({"format": 1, "na)").ok());
   ASSERT_TRUE(
       os::replace_file(run.path() / file_names::kVerdict, R"({"format": 1, "verdict": "perhaps"})").ok());
