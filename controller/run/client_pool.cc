@@ -164,7 +164,7 @@ std::optional<ClientPool::Ended> ClientPool::feed(Slot slot, Now now, const Clie
     ORDEAL_CHECK(state.calls.emplace(request.id, call).second);
     calls_.emplace(call, Wire{slot, request.id, request.endpoint});
     output.calls.push_back({call, request.endpoint, std::move(request.method), std::move(request.target),
-                            std::move(request.body), state.of_examiner});
+                            std::move(request.body), state.of_examiner, "", state.process});
   }
   for (const TimerRequest& timer : said.timers) {
     const TimerKey key{now.monotonic + (timer.at - its_time.monotonic), slot, timer.id};

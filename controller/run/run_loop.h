@@ -100,6 +100,7 @@ struct Call {
   Bytes body;
   bool of_examiner = false;  ///< it is meant for this very node, so no Service may send it to another
   std::string address = {};  ///< set by the driver if it goes elsewhere than to the node's own address
+  ProcessId process = {};    ///< whose client sends it
 };
 struct CheckupRequest {
   bool connections = false;

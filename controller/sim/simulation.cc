@@ -182,6 +182,7 @@ Result<SimResult> simulate(const Plan& given, std::uint64_t seed, const SimOptio
     result.why = fmt::format("after event {}, at {}: {}", world.broken()->event,
                              to_text(world.broken()->at - MonotonicTime()), result.broken_text);
     result.broken_at = world.broken()->at;
+    result.broken_entry = world.broken()->violation.entry;
   }
   result.history = world.take_history();
   std::vector<std::unique_ptr<Checker>> checkers = make_checkers(loop.workload(), plan);

@@ -46,6 +46,7 @@ struct SimResult {
   std::string why;          ///< in a sentence
   std::string broken_text;  ///< of an invariant: `why` without the event and the time
   std::optional<MonotonicTime> broken_at;  ///< none: only the history shows it
+  LogIndex broken_entry;                   ///< of the log, if the invariant is about one
 
   RunSummary summary;
   NodeCounts counts_of_load;

@@ -153,8 +153,9 @@ void World::on(Call& call) {
   if (!to.running()) {
     if (const auto at = client_arrival())
       queue_.push(*at, CallClosed{call.call, /*sent=*/false, "connection refused"});
-    return;
+    return tell_lost(call.call, "connection refused");
   }
+  if (options_.spectator != nullptr) options_.spectator->call_arrived(now_, call.call);
   fold(call.body);
   calls_.emplace(call.call.value(), call.endpoint);
   to.request(now_, call.call.value(), std::move(call.method), std::move(call.target), std::move(call.body));
@@ -163,6 +164,7 @@ void World::on(Call& call) {
 void World::on(CallReply& reply) {
   fold(reply.call.value() << 16 | static_cast<std::uint64_t>(reply.status));
   fold(reply.body);
+  if (options_.spectator != nullptr) options_.spectator->reply_arrived(now_, reply.call);
   const auto check = checks_.find(reply.call.value());
   if (check != checks_.end()) {
     check->second = reply.status;
@@ -247,7 +249,14 @@ void World::tell_node_events() {
 }
 
 void World::place_call(Call call) {
-  if (const auto at = client_arrival()) queue_.push(*at, std::move(call));
+  if (options_.spectator != nullptr) options_.spectator->call_sent(now_, call);
+  const auto at = client_arrival();
+  if (!at) return tell_lost(call.call, "dropped by the network");
+  queue_.push(*at, std::move(call));
+}
+
+void World::tell_lost(CallId call, std::string_view why) {
+  if (options_.spectator != nullptr) options_.spectator->call_lost(now_, call, why);
 }
 
 CounterReadings World::read_counters() const {
@@ -317,7 +326,11 @@ void World::tell_lost(Cut link, std::uint64_t message, std::string_view why) {
 
 void World::answer(NodeId /*node*/, std::uint64_t token, int status, std::string body) {
   if (calls_.erase(token) == 0) return;
-  if (const auto at = client_arrival()) queue_.push(*at, CallReply{CallId(token), status, std::move(body)});
+  CallReply reply{CallId(token), status, std::move(body)};
+  if (options_.spectator != nullptr) options_.spectator->reply_sent(now_, reply);
+  const auto at = client_arrival();
+  if (!at) return tell_lost(reply.call, "dropped by the network");
+  queue_.push(*at, std::move(reply));
 }
 
 void World::disk_busy(NodeId node, Duration length) {
@@ -378,8 +391,10 @@ void World::compare_state(NodeId node) {
   auto& known = states_[applied.value()];
   if (!known) known = storage.state_digest();
   if (*known == storage.state_digest()) return;
-  break_with({"state-machine-safety", fmt::format("{} has a different state after entry {} than another node",
-                                                  node_name(node), applied)});
+  break_with(
+      {"state-machine-safety",
+       fmt::format("{} has a different state after entry {} than another node", node_name(node), applied),
+       applied});
 }
 
 void World::happened(NodeId node, const Event& event) {

@@ -52,6 +52,13 @@ class Spectator {
   /// The message, or one of its two copies, will not arrive.
   virtual void lost(MonotonicTime /*at*/, Cut /*link*/, std::uint64_t /*message*/, std::string_view /*why*/) {
   }
+  /// A client's request, and the node's answer to it. Each is told when it is sent and when it arrives.
+  virtual void call_sent(MonotonicTime /*at*/, const Call& /*call*/) {}
+  virtual void call_arrived(MonotonicTime /*at*/, CallId /*call*/) {}
+  virtual void reply_sent(MonotonicTime /*at*/, const CallReply& /*reply*/) {}
+  virtual void reply_arrived(MonotonicTime /*at*/, CallId /*call*/) {}
+  /// The request or its answer will not arrive.
+  virtual void call_lost(MonotonicTime /*at*/, CallId /*call*/, std::string_view /*why*/) {}
   virtual void started(MonotonicTime /*at*/, NodeId /*node*/) {}
   /// By a fault or by itself. Told again of a node that is down already.
   virtual void stopped(MonotonicTime /*at*/, NodeId /*node*/) {}
@@ -192,6 +199,7 @@ class World : private NodeOutlet {
   // --- The run loop
   void step_loop(const RunInput& input);
   void place_call(Call call);
+  void tell_lost(CallId call, std::string_view why);
   [[nodiscard]] CounterReadings read_counters() const;
   /// When what a client and a node say to each other arrives; none: never.
   [[nodiscard]] std::optional<MonotonicTime> client_arrival();

@@ -1,5 +1,7 @@
 #include "node/crdt/clock.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace ordeal::crdt {
@@ -14,6 +16,13 @@ constexpr unsigned kBelowMilliseconds = 22;
 Stamp stamp_at(WallTime wall) {
   const std::int64_t since = std::max<std::int64_t>(0, wall.ns() / 1'000'000 - k2020);
   return Stamp(static_cast<std::uint64_t>(since) << kBelowMilliseconds);
+}
+
+std::string stamp_text(Stamp stamp) {
+  const std::uint64_t ms = stamp.value() >> kBelowMilliseconds;
+  const std::uint64_t later = (stamp.value() - (ms << kBelowMilliseconds)) >> kNodeBits;
+  return fmt::format("{:02}:{:02}:{:02}.{:03}{}", ms / 3'600'000 % 24, ms / 60'000 % 60, ms / 1000 % 60,
+                     ms % 1000, later == 0 ? "" : fmt::format("+{}", later));
 }
 
 Stamp HybridClock::tick(WallTime wall) {

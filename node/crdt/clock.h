@@ -6,6 +6,7 @@
 #include "common/time.h"
 
 #include <cstdint>
+#include <string>
 
 namespace ordeal::crdt {
 
@@ -17,6 +18,9 @@ inline constexpr std::uint32_t kNodeMax = 255;
 
 /// The stamp of that moment, without a node. Requires: not before 2020, else it is that of its beginning.
 [[nodiscard]] Stamp stamp_at(WallTime wall);
+
+/// The time of day in UTC, such as "22:13:21.180". A later update of the same millisecond has "+1" and so on.
+[[nodiscard]] std::string stamp_text(Stamp stamp);
 
 class HybridClock {
  public:

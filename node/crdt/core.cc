@@ -207,21 +207,6 @@ void Core::answer(RequestId id, kv::Reply reply, Ticket after) {
 
 // --- What it says of itself -------------------------------------------------------------------------------
 
-std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
-  kv::StateView shown{.role = recovering_ ? "recovering" : "replica"};
-  shown.legend =
-      "Each replica accepts updates by itself, and passes them on later. Its version vector counts the "
-      "updates that it has from n1, n2 and so on. An update waits until those that it depends on have come.";
-  std::string counts;
-  for (const std::uint64_t count : status().updates) counts += " " + std::to_string(count);
-  shown.facts = {{"version vector", counts.substr(1)}, {"waiting updates", std::to_string(early_.size())}};
-  shown.values = kv::view_values(request, "", [](std::string_view record) {
-    Decoder in(record);
-    return kv::stored_text(decode_record(in).value());
-  });
-  return {shown};
-}
-
 ProtocolStatus Core::status() const {
   ProtocolStatus status;
   status.serving = !failed_ && !is_removed(config_.self);

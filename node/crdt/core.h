@@ -7,6 +7,7 @@
 //   transfer.cc  the whole state, for a node that lacks what nobody keeps
 //   escrow.cc    bounded counters
 //   members.cc   nodes that have lost their data, and nodes that are removed for good
+//   view.cc      what the player shows
 
 #include "node/crdt/clock.h"
 #include "node/crdt/crdt.h"

@@ -5,6 +5,7 @@
 #include "common/kv_api.h"
 #include "node/protocol.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -35,7 +36,7 @@ struct StateView {
   std::string role;  ///< the player follows the role "leader"
   Pairs facts = {};
   std::vector<Timer> timers = {};
-  std::vector<Entry> log = {};  ///< the last kViewedEntries
+  std::vector<Entry> log = {};  ///< kViewedEntries, up to ViewRequest::last_entry
   Pairs values = {};
   std::string_view legend = {};  ///< explains all this to a newcomer; lives for ever
 };
@@ -44,6 +45,14 @@ struct ViewRequest {
   Now now;
   const StoreView& store;
   std::span<const Bytes> keys;  ///< whose values are wanted
+  LogIndex entry = {};          ///< that is to stay in view. 0: none
+  /// A core that merges then gives one pair for each part of a value that replicas must agree on.
+  bool in_parts = false;
+
+  /// Where the view of a log ends whose last entry is `last`.
+  [[nodiscard]] LogIndex last_entry(LogIndex last) const {
+    return entry == LogIndex() ? last : std::min(last, entry + kViewedEntries / 2);
+  }
 };
 
 class Viewable {

@@ -9,8 +9,8 @@ namespace ordeal::multipaxos {
 
 namespace {
 
-Violation violation(std::string_view invariant, std::string text) {
-  return Violation{std::string(invariant), std::move(text)};
+Violation violation(std::string_view invariant, std::string text, LogIndex entry = {}) {
+  return Violation{std::string(invariant), std::move(text), entry};
 }
 
 /// Only of new acceptances: a restart can turn a slot that was learned, without a promise, into an open one.
@@ -22,7 +22,8 @@ std::optional<Violation> check_accepts(const Inspection& now, const std::map<Log
     return violation(
         "monotonicity",
         fmt::format("{} accepts slot {} in ballot {}, but its promise stays at {}", node_name(now.node),
-                    mark.index, to_text(mark.ballot), to_text(now.promised)));
+                    mark.index, to_text(mark.ballot), to_text(now.promised)),
+        mark.index);
   }
   return std::nullopt;
 }
@@ -112,7 +113,8 @@ std::optional<Violation> ClusterInvariants::check_return(const Known& known,
     if (found != known.slots.end() && found->second.ballot >= mark.ballot) continue;
     return violation("durability",
                      fmt::format("{} restarted without slot {}, which it had reported as durable",
-                                 node_name(now.node), index));
+                                 node_name(now.node), index),
+                     index);
   }
   return std::nullopt;
 }
@@ -129,8 +131,10 @@ std::optional<Violation> ClusterInvariants::check_state(Known& known, LogIndex c
   committed_ = std::max(committed_, now.chosen);
   const auto [chain, first] = chains_.emplace(now.chosen, now.chain);
   if (!first && chain->second != now.chain) {
-    return violation("agreement", fmt::format("{} has different values up to slot {} than another node",
-                                              node_name(now.node), now.chosen));
+    return violation("agreement",
+                     fmt::format("{} has different values up to slot {} than another node",
+                                 node_name(now.node), now.chosen),
+                     now.chosen);
   }
   return std::nullopt;
 }
@@ -158,7 +162,8 @@ std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& 
     if (place->value == mark.value) return std::nullopt;
     return violation("one-value-a-ballot",
                      fmt::format("{} has a different value in slot {} for ballot {} than another node",
-                                 node_name(node), mark.index, to_text(mark.ballot)));
+                                 node_name(node), mark.index, to_text(mark.ballot)),
+                     mark.index);
   }
   known.proposals.insert(place, {mark.ballot, mark.value});
   if (!known.chosen || mark.ballot < known.chosen->ballot || mark.value == known.chosen->value)
@@ -166,7 +171,8 @@ std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& 
   return violation(
       "agreement",
       fmt::format("{} accepts a value in slot {} for ballot {}, but a different one was chosen in ballot {}",
-                  node_name(node), mark.index, to_text(mark.ballot), to_text(known.chosen->ballot)));
+                  node_name(node), mark.index, to_text(mark.ballot), to_text(known.chosen->ballot)),
+      mark.index);
 }
 
 std::optional<Violation> ClusterInvariants::check_choice(const Known& known, LogIndex index) {
@@ -178,7 +184,8 @@ std::optional<Violation> ClusterInvariants::check_choice(const Known& known, Log
     return violation(
         "agreement",
         fmt::format("{} considers a value chosen in slot {} that differs from the one chosen before",
-                    node_name(known.seen.node), index));
+                    node_name(known.seen.node), index),
+        index);
   }
   if (!at.chosen) {
     at.chosen = value;
@@ -187,7 +194,8 @@ std::optional<Violation> ClusterInvariants::check_choice(const Known& known, Log
       return violation(
           "agreement",
           fmt::format("{} chooses a value in slot {} for ballot {}, but ballot {} has a different one",
-                      node_name(known.seen.node), index, to_text(value.ballot), to_text(later.ballot)));
+                      node_name(known.seen.node), index, to_text(value.ballot), to_text(later.ballot)),
+          index);
     }
   }
   const bool counted = known.seen.leader && value.ballot == known.seen.ballot;
@@ -214,7 +222,8 @@ std::optional<Violation> ClusterInvariants::check_quorum(const Known& leader, co
   if (copies >= accept_quorum(voters.size(), leader.seen.quorum)) return std::nullopt;
   return violation("quorum-durability",
                    fmt::format("{} considers slot {} chosen, but it is durable on only {} of {} nodes",
-                               node_name(leader.seen.node), mark.index, copies, voters.size()));
+                               node_name(leader.seen.node), mark.index, copies, voters.size()),
+                   mark.index);
 }
 
 }  // namespace ordeal::multipaxos

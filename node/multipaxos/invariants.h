@@ -30,6 +30,7 @@ namespace ordeal::multipaxos {
 struct Violation {
   std::string invariant;  ///< as above
   std::string text;       ///< who, where
+  LogIndex entry = {};    ///< of the log, if it is about one
 };
 
 /// One node, before and after an event within one life of its process.

@@ -23,13 +23,20 @@ std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
                             config_.election_timeout - config_.clock_drift_max,
                             "While it lasts, the leader answers reads without asking the others."});
   }
-  const std::uint64_t last = slots_.last().value();
-  for (std::uint64_t slot = last - std::min(last, kv::kViewedEntries) + 1; slot <= last; ++slot) {
-    const Entry* entry = slots_.find(LogIndex(slot));
-    if (entry == nullptr) continue;
-    std::string text = entry->kind == EntryKind::kNoOp ? "no-op" : "members";
-    if (entry->kind == EntryKind::kCommand) text = kv::command_text(entry->data);
-    shown.log.push_back({entry->index, Term(entry->ballot.round), text, entry->index <= chosen()});
+  const auto show = [&](const Entry& entry) {
+    std::string text = entry.kind == EntryKind::kNoOp ? "no-op" : "members";
+    if (entry.kind == EntryKind::kCommand) text = kv::command_text(entry.data);
+    shown.log.push_back({entry.index, Term(entry.ballot.round), text, entry.index <= chosen()});
+    return true;
+  };
+  const std::uint64_t last = request.last_entry(slots_.last()).value();
+  for (LogIndex slot(last - std::min(last, kv::kViewedEntries) + 1); slot.value() <= last; ++slot) {
+    if (const Entry* entry = slots_.find(slot)) {
+      show(*entry);
+    } else if (slot > slots_.start().index && slot <= chosen() && !slots_.visit(slot, slot, show).ok()) {
+      shown.facts.emplace_back("log", "unreadable");
+      break;
+    }
   }
   return {shown};
 }

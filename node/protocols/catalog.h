@@ -93,6 +93,7 @@ struct Endurance {
 struct BrokenInvariant {
   std::string invariant;  ///< election-safety
   std::string text;       ///< who, where
+  LogIndex entry = {};    ///< of the log, if it is about one
 };
 class Invariants {
  public:
@@ -169,6 +170,8 @@ struct ProtocolRow {
   std::unique_ptr<Invariants> (*make_invariants)() = nullptr;
   /// None: no core of this protocol made it.
   std::optional<MessageWords> (*read_message)(std::string_view payload) = nullptr;
+  /// A version of a value as a time of day. Null: versions are not timestamps.
+  std::string (*timestamp_text)(Version version) = nullptr;
 
   // These may be null. Of their `config`, only the voters and the settings are set.
   /// The first setting that this cluster would refuse, where check_value sees one value alone.

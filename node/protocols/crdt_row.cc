@@ -4,6 +4,7 @@
 #include "node/crdt/invariants.h"
 #include "node/crdt/message.h"
 #include "node/crdt/plants.h"
+#include "node/crdt/view.h"
 #include "node/protocols/rows.h"
 
 #include <fmt/format.h>
@@ -67,17 +68,36 @@ Endurance endurance_of_crdt(const CoreConfig& core) {
   return {.patience = std::max(crdt_config(core).heartbeat * 4, milliseconds(100))};
 }
 
+/// The label is the first change. The text has the first few, each with its update.
+MessageWords read_updates(const crdt::Message& message, const crdt::Deltas& deltas) {
+  constexpr std::size_t kChangesMax = 8;
+  MessageWords words{.kind = crdt::kind_name(message),
+                     .label = crdt::to_text(message),
+                     .text = crdt::to_text(message),
+                     .subject = MessageWords::Subject::kReplication};
+  std::size_t count = 0;
+  for (const crdt::Delta& delta : deltas.deltas) {
+    for (const crdt::Change& change : delta.changes) {
+      if (++count > kChangesMax) continue;
+      const std::string text = crdt::change_text(change);
+      if (count == 1) words.label = text;
+      words.text +=
+          deltas.deltas.size() == 1 ? "; " + text : fmt::format("; {}: {}", to_text(delta.dot), text);
+    }
+  }
+  if (count > 1) words.label += fmt::format(" and {} more", count - 1);
+  if (count > kChangesMax) words.text += fmt::format("; and {} more", count - kChangesMax);
+  return words;
+}
+
 std::optional<MessageWords> read_crdt_message(std::string_view payload) {
   const auto message = crdt::decode_message(payload);
   if (!message) return std::nullopt;
   const std::string_view kind = crdt::kind_name(*message);
   using Subject = MessageWords::Subject;
-  const auto* deltas = std::get_if<crdt::Deltas>(&*message);
-  return MessageWords{kind, deltas != nullptr ? crdt::to_text(*message) : std::string(kind),
-                      crdt::to_text(*message), std::nullopt,
-                      deltas != nullptr  ? Subject::kReplication
-                      : kind == "digest" ? Subject::kSignOfLife
-                                         : Subject::kOther};
+  if (const auto* deltas = std::get_if<crdt::Deltas>(&*message)) return read_updates(*message, *deltas);
+  return MessageWords{kind, std::string(kind), crdt::to_text(*message), std::nullopt,
+                      kind == "digest" ? Subject::kSignOfLife : Subject::kOther};
 }
 
 constexpr std::array<CoveragePoint, 5> kCrdtCoverage = {{
@@ -119,6 +139,7 @@ const ProtocolRow& crdt_row() {
       .endurance = endurance_of_crdt,
       .make_invariants = make_invariants_of<crdt::ClusterInvariants>,
       .read_message = read_crdt_message,
+      .timestamp_text = [](Version version) { return crdt::stamp_text(crdt::Stamp(version.value())); },
       .random_setup = random_crdt_setup,
   };
   return row;

@@ -44,7 +44,9 @@ template <class Cluster>
     std::optional<BrokenInvariant> observe(const Protocol& core) override {
       auto violation = cluster_.observe(core);
       if (!violation) return std::nullopt;
-      return BrokenInvariant{std::move(violation->invariant), std::move(violation->text)};
+      BrokenInvariant broken{std::move(violation->invariant), std::move(violation->text)};
+      if constexpr (requires { violation->entry; }) broken.entry = violation->entry;
+      return broken;
     }
     void stopped(NodeId node) override { cluster_.stopped(node); }
 

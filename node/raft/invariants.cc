@@ -9,8 +9,8 @@ namespace ordeal::raft {
 
 namespace {
 
-Violation violation(std::string_view invariant, std::string text) {
-  return Violation{std::string(invariant), std::move(text)};
+Violation violation(std::string_view invariant, std::string text, LogIndex entry = {}) {
+  return Violation{std::string(invariant), std::move(text), entry};
 }
 
 }  // namespace
@@ -181,7 +181,8 @@ std::optional<Violation> ClusterInvariants::check_mark(NodeId node, const Mark& 
     return violation(
         "log-matching",
         fmt::format("entry {} of term {} at {}, or an entry before it, differs from another node's",
-                    mark.index, mark.term, node_name(node)));
+                    mark.index, mark.term, node_name(node)),
+        mark.index);
   }
   known.emplace_back(mark.term, mark.chain);
   return std::nullopt;
@@ -219,7 +220,8 @@ std::optional<Violation> ClusterInvariants::check_commit(const Known& known, Log
     if (committed.chain && *committed.chain != *chain) {
       return violation("state-machine-safety",
                        fmt::format("{} commits a different entry at {} than was committed before",
-                                   node_name(node.node), index));
+                                   node_name(node.node), index),
+                       index);
     }
     if (!committed.chain) committed = {*chain, node.term};
   }
@@ -235,7 +237,8 @@ std::optional<Violation> ClusterInvariants::check_later_leaders(const Inspection
     return violation(
         "leader-completeness",
         fmt::format("{} commits entry {} in term {}, which {}, leader of term {}, does not have",
-                    node_name(node.node), node.commit, newest.term, node_name(id.first), other.seen.term));
+                    node_name(node.node), node.commit, newest.term, node_name(id.first), other.seen.term),
+        node.commit);
   }
   return std::nullopt;
 }

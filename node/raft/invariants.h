@@ -31,6 +31,7 @@ namespace ordeal::raft {
 struct Violation {
   std::string invariant;  ///< as above, in words with dashes: election-safety
   std::string text;       ///< who, where
+  LogIndex entry = {};    ///< of the log, if it is about one
 };
 
 /// One node, before and after an event within one life of its process.

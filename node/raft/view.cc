@@ -33,7 +33,8 @@ std::vector<kv::StateView> Core::view(const kv::ViewRequest& request) const {
                      plants_.has(Bug::kR9) ? "wall clock, which can jump. It needs a monotonic clock"
                                            : "monotonic clock")});
   }
-  const LogIndex last = log_.last_index();
+  LogIndex last = request.last_entry(log_.last_index());
+  if (last <= log_.start().index) last = log_.last_index();  // A snapshot has replaced those entries.
   const std::uint64_t count = std::min(kv::kViewedEntries, last.value() - log_.start().index.value());
   if (count == 0) return {shown};
   const Status read = log_.visit(last - (count - 1), last, [&](const Entry& entry) {

@@ -116,6 +116,16 @@ std::vector<kv::StateView::Timer> LockTable::view(Now now) const {
   return timers;
 }
 
+kv::StateView::Pairs LockTable::view_counters() const {
+  constexpr std::size_t kShownMax = 4;
+  kv::StateView::Pairs counters;
+  for (const auto& [name, lock] : locks_) {
+    if (counters.size() < kShownMax)
+      counters.emplace_back("token counter of " + name, fmt::to_string(lock.counter));
+  }
+  return counters;
+}
+
 bool LockTable::has_expired(const Entry& lock, Now now) const {
   if (lock.owner.empty()) return false;
   return rules_.wall_clock ? lock.expiry.wall <= now.wall : lock.expiry.monotonic <= now.monotonic;

@@ -42,6 +42,8 @@ class LockTable {
   [[nodiscard]] std::size_t size() const { return locks_.size(); }
   /// The locks that have an owner.
   [[nodiscard]] std::vector<kv::StateView::Timer> view(Now now) const;
+  /// The token counters of the first few locks.
+  [[nodiscard]] kv::StateView::Pairs view_counters() const;
 
  private:
   struct Entry {

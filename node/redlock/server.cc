@@ -54,8 +54,13 @@ class Server : public Protocol, public kv::Viewable {
                         .timers = table_.view(request.now)};
     shown.legend =
         "The servers never talk to each other. A client holds a lock while a majority of them have granted "
-        "it. Each server lets its grant expire by its own clock.";
-    shown.facts = {{"granted locks", std::to_string(shown.timers.size())}};
+        "it. Each server lets its grant expire by its own clock.\n"
+        "A grant raises the server's token counter. The client takes the highest count as its fencing token. "
+        "The servers also hold the resource: data/KEY is its value, after the token or version of its write, "
+        "and "
+        "fence/KEY is the highest token that has used it.";
+    shown.facts = table_.view_counters();
+    shown.facts.emplace_back("granted locks", std::to_string(shown.timers.size()));
     shown.values = kv::view_values(request);
     return {shown};
   }
