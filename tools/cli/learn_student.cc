@@ -97,8 +97,9 @@ void print_next_lesson(const OpenCourse& course, std::uint32_t after) {
   } else if (!learn::is_course(course.folder)) {
     fmt::print("Begin with: ordeal learn start {} --name \"Your Name\"\n", lesson->number);
   } else if (course.has_started(*lesson)) {
-    fmt::print("Next: cd {}, read lesson.md, and run: ordeal learn check\n",
-               path_from_here(course.work(*lesson).folder));
+    const std::string folder = path_from_here(course.work(*lesson).folder);
+    fmt::print("Next: {}read lesson.md, and run: ordeal learn check\n",
+               folder == "." ? "" : fmt::format("cd {}, ", folder));
   } else {
     fmt::print("Next: ordeal learn start {}\n", lesson->number);
   }

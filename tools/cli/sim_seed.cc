@@ -6,6 +6,7 @@
 #include "controller/campaign/exit_code.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/env/fault_support.h"
+#include "controller/report/page.h"
 #include "controller/results/verdict_text.h"
 #include "controller/sim/search/explore.h"
 #include "controller/sim/search/shrink.h"
@@ -21,6 +22,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
@@ -114,6 +116,12 @@ void print_sim_ending(const SimEnding& ending) {
     if (!text.empty()) fmt::print("{}: {}\n", label, terminal_text(text, text.size()));
   };
   fmt::print("{}", fit_output(report::unchecked_text(ending.unchecked)));
+  const std::filesystem::path player =
+      std::filesystem::path(ending.report).replace_filename(report::kPlayerFile);
+  // Ignored: a player that cannot be asked about is not named.
+  if (std::error_code ignored;
+      ending.verdict == "invalid" && !ending.report.empty() && exists(player, ignored))
+    line("player", player.string());
   if (!ending.verdict.empty()) fmt::print("{}", verdict_line(ending.verdict));
   line("report", ending.report);
   line("shrunk report", ending.shrunk_report);

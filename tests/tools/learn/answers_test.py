@@ -31,6 +31,9 @@ class Histories(CourseTest):
             self.right(2, "answers.yaml", self.student.solution("answers.yaml", "c: valid", line))
         self.right(2, "answers.yaml", self.student.solution("answers.yaml").upper().encode("utf-16"))
 
+    def test_the_overview_sends_nobody_to_the_folder_they_are_in(self):
+        self.assertIn("Next: read lesson.md", self.student.run("learn").stdout)
+
     def test_hedged_answers(self):
         for line, says in (("c: valid invalid", "Write one of"), ("c: [valid, invalid]", "Write one of"),
                            ("c: valid\nC: invalid", "Keep one"), ("c: valid\nc: invalid", "Keep one"),

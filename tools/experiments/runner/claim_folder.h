@@ -1,6 +1,7 @@
 #pragma once
 // A folder of claims, with their results in a store and the pages that show them.
 
+#include "common/user_text.h"
 #include "tools/experiments/pages/claims_index.h"
 #include "tools/experiments/runner/experiment_files.h"
 
@@ -16,8 +17,9 @@ struct ClaimFolder {
   std::filesystem::path path;
 
   [[nodiscard]] const Episode* find_episode(const std::string& id) const {
-    const auto found = std::find_if(series.episodes.begin(), series.episodes.end(),
-                                    [&](const Episode& episode) { return episode.id == id; });
+    const auto found =
+        std::find_if(series.episodes.begin(), series.episodes.end(),
+                     [&](const Episode& episode) { return ascii_lower(episode.id) == ascii_lower(id); });
     return found == series.episodes.end() ? nullptr : &*found;
   }
   [[nodiscard]] ExperimentFile file_of(const MeasuredClaim& claim) const {
