@@ -1,7 +1,9 @@
 #include "controller/campaign/finish.h"
 
+#include "controller/campaign/round_logs.h"
 #include "controller/report/headline/headline.h"
 #include "controller/systems/builtin/builtin_system.h"
+#include "controller/systems/system_under_test.h"
 
 #include <utility>
 
@@ -29,9 +31,12 @@ Status write_result(const report::RunDirectory& run, report::ReportInput& input,
       (!options.reports_valid && verdict.verdict == report::RunVerdict::kValid))
     return status;
   // Before the report, which links to it. A run whose player fails still gets its report.
-  const Status played =
-      player.plan != nullptr ? write_player(run.path(), player, input.history, verdict) : Status();
+  const Status played = player.plan != nullptr
+                            ? write_player(run.path(), player, input.history, verdict, input.info)
+                            : Status();
   for (const report::RunFile& file : report::list_files(run.path())) input.files.push_back(file.path);
+  const std::filesystem::path logs = env::RunFolders{run.path(), ""}.logs();
+  input.logs = RoundLogs::read(run.path(), logs, input.info.node_names).timed_lines(verdict.headline.time);
   const Result<std::string> html = report::render_report(input);
   status = html.ok() ? run.write_report(*html) : Status(html.error());
   return status.ok() ? played : status;

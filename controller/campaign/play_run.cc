@@ -3,6 +3,8 @@
 #include "checkers/driver/load_history.h"
 #include "controller/campaign/stored_run.h"
 #include "controller/maelstrom/playback.h"
+#include "controller/player/cause.h"
+#include "controller/player/lock_calls.h"
 #include "controller/player/player.h"
 #include "controller/player/replay.h"
 #include "controller/sim/search/shrink.h"
@@ -37,7 +39,7 @@ Status check_window(std::optional<Duration> from, Duration end) {
 }  // namespace
 
 Status write_player(const std::filesystem::path& run, const PlayerSource& source, const HistoryTable& history,
-                    const report::VerdictRecord& verdict) {
+                    const report::VerdictRecord& verdict, const report::RunInfo& info) {
   const Plan& plan = *source.plan;
   Result<player::Recording> recording = source.simulated != nullptr
                                             ? player::replay(plan, sim::judged_by(source.for_real_nodes),
@@ -45,6 +47,15 @@ Status write_player(const std::filesystem::path& run, const PlayerSource& source
                                             : maelstrom::play_back(plan, run, history, verdict, source.from);
   if (!recording.ok()) return recording.error();
   player::Caption caption{plan.name, verdict.headline.text, {}, std::string(to_text(verdict.verdict))};
+  if (source.simulated != nullptr) {
+    caption.violation = player::tell_cause(plan, sim::judged_by(source.for_real_nodes), *source.simulated,
+                                           history, verdict, info.leaders);
+    if (find_protocol(plan.protocol)->powers.locks)
+      caption.violation = player::with_process_names(caption.violation);
+    // These name the generator of a random plan, which tells a reader nothing.
+    if (plan.name == "swarm" || plan.name == "dense")
+      caption.name = fmt::format("{}, random plan of seed {}", plan.protocol, info.seed);
+  }
   for (const std::string& plant : plan.plants)
     caption.folded.emplace_back("Planted bug " + plant, env::plant_text(plant));
   return os::replace_file(run / player::kPlayerFile, player::render_player(*std::move(recording), caption),
@@ -79,7 +90,7 @@ Status play_stored_run(const std::filesystem::path& run, std::optional<Duration>
   const HistoryTable& history = loaded->history;
   if (!simulated) {
     const Status inside = check_window(from, report::last_time(history));
-    return inside.ok() ? write_player(run, {.plan = &*plan, .from = from}, history, *verdict) : inside;
+    return inside.ok() ? write_player(run, {.plan = &*plan, .from = from}, history, *verdict, *info) : inside;
   }
   const bool for_real_nodes = std::ranges::count(info->repeat, "--for-real-nodes") > 0;
   const Result<sim::SimResult> again = sim::simulate(*plan, info->seed, sim::judged_by(for_real_nodes));
@@ -91,7 +102,8 @@ Status play_stored_run(const std::filesystem::path& run, std::optional<Duration>
   }
   const Status inside =
       check_window(from, again->broken_at ? Duration(again->broken_at->ns()) : again->length);
-  return inside.ok() ? write_player(run, {&*plan, &*again, for_real_nodes, from}, history, *verdict) : inside;
+  return inside.ok() ? write_player(run, {&*plan, &*again, for_real_nodes, from}, history, *verdict, *info)
+                     : inside;
 }
 
 }  // namespace ordeal::campaign

@@ -17,7 +17,8 @@ struct PlayerSource {
 };
 
 [[nodiscard]] Status write_player(const std::filesystem::path& run, const PlayerSource& source,
-                                  const HistoryTable& history, const report::VerdictRecord& verdict);
+                                  const HistoryTable& history, const report::VerdictRecord& verdict,
+                                  const report::RunInfo& info);
 
 /// The same for a run in the store, also one of an earlier release. kInvalidArgument says why it has no
 /// player.

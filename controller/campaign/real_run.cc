@@ -253,7 +253,7 @@ class Campaign {
     auto writer = run_.open_history();
     if (!writer.ok()) return writer.error();
 
-    round_logs_ = RoundLogs(folders_.logs(), info_.node_names);
+    round_logs_ = RoundLogs(folders_.logs(), info_.node_names, os::now().wall);
     if (system_kind(plan).has_folder) assertions_.emplace(folders_.logs(), secrets_).follow(Duration());
     const MonotonicTime start = os::monotonic_now();
     std::optional<RunLoop> loop;

@@ -93,6 +93,9 @@ void Cues::operation(std::size_t line) {
   if (!invokes) {
     invoked_.erase(op.process);
     members += fmt::format(R"(,"outcome":"{}","error":{})", to_text(op.type), json_text(op.error));
+    if (const std::string remark = cast_.remark ? cast_.remark(history_.time(invoke), op) : "";
+        !remark.empty())
+      members += ",\"remark\":" + json_text(remark);
     return recording_.close(op.time, "completed", slot, members);
   }
   members += fmt::format(R"(,"client":{},"f":{})", json_text(cast_.client(op.process)), json_text(op.f));

@@ -32,6 +32,8 @@ struct Cast {
   std::function<std::string(ProcessId)> client;
   /// Nobody else tells the recording which links are cut and which nodes are down.
   bool faults_have_effects = false;
+  /// What an answer says beside its value, such as a lock's token. It may be null, or return nothing.
+  std::function<std::string(Duration invoked, const Op& answer)> remark = nullptr;
 };
 
 class Cues {

@@ -30,10 +30,11 @@ std::string render_player(Recording recording, const Caption& caption) {
   return report::render_page(
       {.title = "player: " + caption.name,
        .heading = caption.name,
-       .summary = std::string(assets::player_html.text),
+       .summary = report::Html::trusted(std::string(assets::player_html.text)),
        .extra_styles = {&assets::player_css},
        .scripts = {&assets::page_js, &assets::player_model_js, &assets::player_words_js,
-                   &assets::player_scene_js, &assets::player_branches_js, &assets::player_js},
+                   &assets::player_evidence_js, &assets::player_scene_js, &assets::player_branches_js,
+                   &assets::player_js},
        .data = fmt::format(R"("{}")", packed),
        .has_server = !caption.branching.empty()});
 }

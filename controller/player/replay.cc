@@ -1,9 +1,13 @@
 #include "controller/player/replay.h"
 
 #include "controller/clients/kv_vocabulary.h"
+#include "controller/player/divergence.h"
+#include "controller/player/lock_calls.h"
+#include "controller/timeline/wording.h"
 #include "node/kv/state_view.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -37,24 +41,62 @@ std::string entry_json(const kv::StateView::Entry& entry) {
 std::string timer_json(const kv::StateView::Timer& timer, const sim::NodeClock& clock, MonotonicTime at) {
   const std::int64_t end =
       timer.left > Duration() ? clock.when(clock.read(at).monotonic + timer.left, at).ns() : 0;
-  return fmt::format("[{},{},{},{}]", json_text(timer.name), end, timer.length.ns(), json_text(timer.note));
+  return fmt::format("[{},{},{},{}]", json_text(with_process_names(timer.name)), end, timer.length.ns(),
+                     json_text(timer.note));
+}
+
+/// The token of a lock, or the timestamp of a value.
+std::string remark_on(const ProtocolRow& protocol, Duration invoked, const Op& answer) {
+  const Value extra = answer.extra;
+  std::vector<std::string> parts;
+  if (const auto token = report::integer_member(extra, "fence"))
+    parts.push_back(fmt::format("token {}", *token));
+  if (const auto validity = report::integer_member(extra, "validity"))
+    parts.push_back("valid until " + report::moment_words(invoked + Duration(*validity)));
+  if (protocol.timestamp_text != nullptr && answer.version.value_or(0) != 0)
+    parts.push_back("timestamp " + protocol.timestamp_text(Version(answer.version.value_or(0))));
+  return fmt::to_string(fmt::join(parts, ", "));
+}
+
+/// Where the reader is to look, beside the operations of the violation.
+struct Focus {
+  LogIndex entry;  ///< 0: the end of the log
+  std::optional<Divergence> divergence;
+};
+
+void record_divergence(const Divergence& divergence, Duration at, Recording& recording) {
+  constexpr std::ptrdiff_t kPartsMax = 4;
+  for (const auto& [node, seen, only] : divergence.sides) {
+    const kv::StateView::Pairs shown(only.begin(), only.begin() + std::min(kPartsMax, std::ssize(only)));
+    recording.set(
+        at, "difference", node_name(node),
+        fmt::format(R"({{"time":{},"parts":{},"count":{}}})", seen.ns(), pairs_json(shown), only.size()));
+  }
 }
 
 class Camera final : public sim::Spectator {
  public:
-  Camera(const Plan& plan, const History& history, const Violation& violation, Duration end, Cues& cues,
-         Recording& recording)
+  Camera(const Plan& plan, const History& history, const Violation& violation, Focus focus, Duration end,
+         Cues& cues, Recording& recording)
       : protocol_(*find_protocol(plan.protocol)),
         vocabulary_(find_kv_vocabulary(plan.workload.name)),
         has_twins_(plan.node_flags.contains("twins")),
         history_(history),
+        focus_(std::move(focus)),
         end_(end),
         cues_(cues),
         recording_(recording),
+        lock_calls_(recording),
         stale_(plan.nodes, true),
         lives_(plan.nodes, {true, false}) {
     for (const auto& [invoke, offending] : violation.operations) use_keys(history[invoke], Duration());
+    if (focus_.divergence) {
+      for (const Divergence::Side& side : focus_.divergence->sides) {
+        for (const auto& [key, part] : side.only) use_key(key, Duration());
+      }
+    }
     pinned_ = !keys_.empty();
+    if (focus_.entry != LogIndex()) recording_.set(Duration(), "focus", "", fmt::to_string(focus_.entry));
   }
 
   [[nodiscard]] bool diverged() const { return diverged_; }
@@ -77,6 +119,19 @@ class Camera final : public sim::Spectator {
   }
   void lost(MonotonicTime at, Cut /*link*/, std::uint64_t message, std::string_view why) override {
     recording_.lost(Duration(at.ns()), message, why);
+  }
+  void call_sent(MonotonicTime at, const Call& call) override {
+    if (protocol_.powers.locks) lock_calls_.sent(Duration(at.ns()), call);
+  }
+  void call_arrived(MonotonicTime at, CallId call) override { lock_calls_.arrived(Duration(at.ns()), call); }
+  void reply_sent(MonotonicTime at, const CallReply& reply) override {
+    lock_calls_.answered(Duration(at.ns()), reply);
+  }
+  void reply_arrived(MonotonicTime at, CallId call) override {
+    lock_calls_.answer_arrived(Duration(at.ns()), call);
+  }
+  void call_lost(MonotonicTime at, CallId call, std::string_view why) override {
+    lock_calls_.lost(Duration(at.ns()), call, why);
   }
   void stepped(MonotonicTime /*at*/, NodeId node, const Standing& /*standing*/) override {
     stale_[node.value() - 1] = true;
@@ -116,21 +171,30 @@ class Camera final : public sim::Spectator {
       recording_.cut(at, links);
       cuts_ = std::move(cuts);
     }
+    if (world.broken() && focus_.divergence) record_divergence(*focus_.divergence, at, recording_);
     return !recording_.full() && !diverged_ && at < end_;
   }
 
  private:
-  /// A key keeps its place while clients use it, so that the reader can follow its value.
   void use_keys(const Op& op, Duration at) {
-    for (const kv::Step& step : vocabulary_.steps(op)) {
-      if (!keys_.contains(step.key)) {
-        const auto idlest = std::ranges::min_element(keys_, {}, [](const auto& key) { return key.second; });
-        if (keys_.size() == kKeysShown && at - idlest->second < seconds(1)) continue;
-        if (keys_.size() == kKeysShown) keys_.erase(idlest);
-        stale_.assign(stale_.size(), true);
-      }
-      keys_[step.key] = at;
+    const std::string* name = op.key.as_string();
+    if (protocol_.powers.locks && name != nullptr) {
+      // The keys of the resource that the lock guards.
+      for (const char* prefix : {"data/", "fence/"}) use_key(prefix + *name, at);
+    } else {
+      for (const kv::Step& step : vocabulary_.steps(op)) use_key(step.key, at);
     }
+  }
+
+  /// A key keeps its place while clients use it, so that the reader can follow its value.
+  void use_key(const Bytes& key, Duration at) {
+    if (!keys_.contains(key)) {
+      const auto idlest = std::ranges::min_element(keys_, {}, [](const auto& each) { return each.second; });
+      if (keys_.size() == kKeysShown && at - idlest->second < seconds(1)) return;
+      if (keys_.size() == kKeysShown) keys_.erase(idlest);
+      stale_.assign(stale_.size(), true);
+    }
+    keys_[key] = at;
   }
 
   void follow_life(Duration at, NodeId id, const sim::Node& node) {
@@ -146,8 +210,11 @@ class Camera final : public sim::Spectator {
     std::vector<Bytes> keys;
     for (const auto& [key, used] : keys_) keys.push_back(key);
     const Now now = node.clock().read(at);
-    const std::vector<View> views = kv::view_of(node.protocol(), {now, node.storage().view(), keys});
+    std::vector<View> views = kv::view_of(node.protocol(), {now, node.storage().view(), keys, focus_.entry});
     const Duration time(at.ns());
+    if (protocol_.timestamp_text != nullptr)
+      views.front().facts.emplace_back(
+          "clock offset", fmt::format("{:+.3f} s", (now.wall - sim::kWallZero - time).seconds()));
     const auto set = [&](std::string_view what, const auto& print) {
       recording_.set(time, what, name, json_list(views, print), "[[]]");
     };
@@ -169,9 +236,11 @@ class Camera final : public sim::Spectator {
   const KvVocabulary& vocabulary_;
   const bool has_twins_;
   const History& history_;
+  const Focus focus_;
   const Duration end_;
   Cues& cues_;
   Recording& recording_;
+  LockCalls lock_calls_;
   std::vector<bool> stale_;                   ///< by node: it may differ from its last view
   std::vector<std::pair<bool, bool>> lives_;  ///< by node: running, paused
   std::vector<Cut> cuts_;
@@ -201,11 +270,15 @@ Result<Recording> replay(const Plan& plan, sim::SimOptions how, const sim::SimRe
       std::max(known.length, window.focus).ns() / static_cast<std::int64_t>(known.events + 1);
   window.from = std::max(window.from, window.focus - Duration(pace_ns * kLeadEvents));
 
-  Cast cast{{}, [](ProcessId process) { return fmt::format("client {}", process); }};
+  Cast cast{.nodes = {}, .client = process_name};
+  cast.remark = [&](Duration invoked, const Op& answer) {
+    return remark_on(*find_protocol(plan.protocol), invoked, answer);
+  };
   for (std::uint32_t n = 1; n <= plan.nodes; ++n) cast.nodes.push_back(node_name(NodeId(n)));
   Recording recording(cast.nodes, window);
   Cues cues(history, violation, cast, recording);
-  Camera camera(plan, known.history, violation, end, cues, recording);
+  Camera camera(plan, known.history, violation, {known.broken_entry, find_divergence(plan, how, known)}, end,
+                cues, recording);
   how.spectator = &camera;
   how.checker_steps_max = 1;
   if (const auto again = sim::simulate(plan, known.seed, how); !again.ok()) return again.error();

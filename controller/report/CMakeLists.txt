@@ -1,8 +1,9 @@
 # The files of the pages are compiled in, so that a report needs nothing beside it.
 set(assets assets/report.css assets/data.js assets/plot.js assets/operations.js assets/timeline.js assets/latency.js assets/violation.js assets/serve.css assets/experiment.css
-           assets/page.js ../player/assets/player.html ../player/assets/player.css ../player/assets/player_model.js
+           assets/page.js assets/live.js assets/logs.js
+           ../player/assets/player.html ../player/assets/player.css ../player/assets/player_model.js
            ../player/assets/player_words.js ../player/assets/player_scene.js ../player/assets/player_branches.js
-           ../player/assets/player.js)
+           ../player/assets/player_evidence.js ../player/assets/player.js)
 list(TRANSFORM assets PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE asset_paths)
 string(REPLACE ";" "|" asset_list "${asset_paths}")
 add_custom_command(
@@ -13,7 +14,7 @@ add_custom_command(
   VERBATIM)
 
 ordeal_library(report
-  HEADERS accesses.h anomaly_sections.h anomaly_words.h application_section.h assets.h digest.h encode.h event_axis.h lock_section.h node_names.h pack.h page.h reasons.h replicas.h report.h
+  HEADERS accesses.h anomaly_sections.h anomaly_words.h application_section.h assets.h digest.h encode.h event_axis.h html.h lock_section.h node_logs.h node_names.h pack.h page.h reasons.h replicas.h report.h
           known_text.h report_data.h round_table.h sections.h sides.h transaction_figure.h transaction_layout.h transaction_story.h violation.h
           violation_layout.h
           headline/deciding_write.h headline/headline.h headline/lock_tale.h headline/loss_tale.h headline/named_kind.h headline/outage_tale.h headline/register_kind.h

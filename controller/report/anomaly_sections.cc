@@ -10,34 +10,33 @@
 namespace ordeal::report {
 namespace {
 
-std::string example_html(const AnomalyRow& row) {
-  std::string items;
-  for (const WitnessStep& step : row.transactions)
-    items += fmt::format("<li>{}</li>", escape_html(step.text));
-  return fmt::format("<div>{}<details><summary>Transactions</summary><ul>{}</ul></details></div>",
-                     escape_html(row.example), items);
+Html example_html(const AnomalyRow& row) {
+  Html items;
+  for (const WitnessStep& step : row.transactions) items += markup("<li>{}</li>", step.text);
+  return markup("<div>{}<details><summary>Transactions</summary><ul>{}</ul></details></div>", row.example,
+                items);
 }
 
-std::string anomaly_table_html(const Finding& finding) {
-  std::vector<std::vector<std::string>> rows;
+Html anomaly_table_html(const Finding& finding) {
+  std::vector<Cells> rows;
   for (const AnomalyRow& row : anomaly_table(finding)) {
     const bool forbidden = std::ranges::find(row.rules_out, finding.checker) != row.rules_out.end();
-    const std::string name = escape_html(anomaly_words(row));
-    rows.push_back({forbidden ? R"(<span class="bad">)" + name + "</span>" : name, occurrence_words(row),
-                    escape_html(ruled_out_words(row)), example_html(row)});
+    const std::string name = anomaly_words(row);
+    rows.push_back({forbidden ? markup(R"(<span class="bad">{}</span>)", name) : Content(name),
+                    occurrence_words(row), ruled_out_words(row), example_html(row)});
   }
-  if (rows.empty()) return "";
-  return cards_table(fmt::format("Anomalies that the {} check found{}", escape_html(finding.checker),
+  if (rows.empty()) return {};
+  return cards_table(fmt::format("Anomalies that the {} check found{}", finding.checker,
                                  finding.verdict == Verdict::kValid ? ". It allows all of them" : ""),
                      {"Anomaly", "Count", "Rules out", "Example"}, rows, "anomaly");
 }
 
-std::string replica_table_html(const LostWrites& counts) {
-  std::vector<std::vector<std::string>> rows;
+Html replica_table_html(const LostWrites& counts) {
+  std::vector<Cells> rows;
   for (const ReplicaLoss& replica : counts.replicas)
-    rows.push_back({escape_html(replica.node), share_words(replica.missing, replica.acknowledged),
-                    escape_html(missing_words(replica))});
-  if (rows.empty()) return "";
+    rows.push_back(
+        {replica.node, share_words(replica.missing, replica.acknowledged), missing_words(replica)});
+  if (rows.empty()) return {};
   return cards_table("Acknowledged writes that each node's last reads lacked", {"Node", "Missing", "Writes"},
                      rows, "replica-loss");
 }
@@ -45,14 +44,16 @@ std::string replica_table_html(const LostWrites& counts) {
 }  // namespace
 
 SectionContent anomalies_section(const ReportFacts& facts) {
-  std::string html;
+  Html html;
   for (const Finding& finding : facts.input.findings) html += anomaly_table_html(finding);
   if (html.empty()) return {};
-  return {"Anomalies",
+  return {
+      "Anomalies",
+      markup(
           R"(<p class="lead">A count is the number of transactions that show the anomaly, and a transaction )"
           "can count in several rows. For G0, G1c, G-nonadjacent and G2-item, it is the number of separate "
-          "groups of cycles.</p>" +
-              html};
+          "groups of cycles.</p>{}",
+          html)};
 }
 
 SectionContent lost_writes_section(const ReportFacts& facts) {
@@ -60,8 +61,8 @@ SectionContent lost_writes_section(const ReportFacts& facts) {
     const std::optional<LostWrites> counts = lost_writes(finding);
     if (!counts) continue;
     return {"Lost writes",
-            fmt::format(R"(<p data-testid="lost-writes">Acknowledged writes that were lost: {}.</p>{})",
-                        share_words(counts->lost, counts->acknowledged), replica_table_html(*counts))};
+            markup(R"(<p data-testid="lost-writes">Acknowledged writes that were lost: {}.</p>{})",
+                   share_words(counts->lost, counts->acknowledged), replica_table_html(*counts))};
   }
   return {};
 }

@@ -116,16 +116,15 @@ SectionContent application_section(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   if (info.components.empty()) return {};
   const std::vector<ApplicationPart> parts = application_parts(info, facts.faults);
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   for (const ApplicationPart& part : parts) {
     const bool is_component = part.to.empty();
-    rows.push_back({svg::escape_html(part.name()), is_component ? node_list_words(part.component->nodes) : "",
-                    svg::escape_html(faults_words(part)),
-                    is_component ? std::to_string(part.component->restarts) : ""});
+    rows.push_back({part.name(), is_component ? node_list_words(part.component->nodes) : "",
+                    faults_words(part), is_component ? std::to_string(part.component->restarts) : ""});
   }
   return {
       "The application",
-      fmt::format(R"(<div class="scroll">{}</div>)", draw_application(info, parts)) +
+      markup(R"(<div class="scroll">{}</div>)", Html::trusted(draw_application(info, parts))) +
           cards_table("A thick box takes the requests. An arrow is a TCP connection that an agent saw. A "
                       "coloured part met a fault. Restarts are those of the restart policy, not of a fault.",
                       {"Part", "Replicas", "Faults", "Restarts"}, rows)};

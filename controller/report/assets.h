@@ -22,12 +22,15 @@ extern const Asset violation_js;
 extern const Asset serve_css;
 extern const Asset experiment_css;
 extern const Asset page_js;
+extern const Asset live_js;
+extern const Asset logs_js;
 extern const Asset player_html;
 extern const Asset player_css;
 extern const Asset player_model_js;
 extern const Asset player_words_js;
 extern const Asset player_scene_js;
 extern const Asset player_branches_js;
+extern const Asset player_evidence_js;
 extern const Asset player_js;
 }  // namespace assets
 // NOLINTEND(readability-identifier-naming)

@@ -11,68 +11,65 @@
 namespace ordeal::report {
 namespace {
 
-std::string marked_rows_html(const Value& example, const std::string& place) {
+Html marked_rows_html(const Value& example, const std::string& place) {
   const std::int64_t count = counts_in(example.find("counts"))[place];
-  std::string html =
-      fmt::format("<strong>{}</strong>", place == kReadPlace ? count_words(count, "time", "times")
-                                                             : count_words(count, "row", "rows"));
+  Html html = markup("<strong>{}</strong>", place == kReadPlace ? count_words(count, "time", "times")
+                                                                : count_words(count, "row", "rows"));
   if (const Value* rows = example.find("rows")) {
-    for (const std::string& row : detail_texts(*rows, place))
-      html += fmt::format("<p><code>{}</code></p>", escape_html(row));
+    for (const std::string& row : detail_texts(*rows, place)) html += markup("<p><code>{}</code></p>", row);
   }
   return html;
 }
 
 SectionContent footprints_content(std::span<const Value> examples) {
   if (examples.empty()) return {};
-  std::vector<std::string> heads = {"place"};
+  Cells heads = {"place"};
   for (const Value& example : examples)
-    heads.push_back(
-        escape_html(fmt::format("{}: {}", detail_text(example, "state"), detail_text(example, "mark"))));
-  std::vector<std::vector<std::string>> rows;
+    heads.push_back(fmt::format("{}: {}", detail_text(example, "state"), detail_text(example, "mark")));
+  std::vector<Cells> rows;
   for (const auto& [place, count] : counts_in(examples.front().find("counts"))) {
-    std::vector<std::string>& cells = rows.emplace_back(1, escape_html(place));
+    Cells& cells = rows.emplace_back(1, place);
     for (const Value& example : examples) cells.push_back(marked_rows_html(example, place));
   }
   if (std::ranges::any_of(examples, [](const Value& each) { return !detail_text(each, "reply").empty(); })) {
-    std::vector<std::string>& cells = rows.emplace_back(1, "the reply");
+    Cells& cells = rows.emplace_back(1, "the reply");
     for (const Value& example : examples)
-      cells.push_back(fmt::format("<code>{}</code>", escape_html(detail_text(example, "reply"))));
+      cells.push_back(markup("<code>{}</code>", detail_text(example, "reply")));
   }
   return {"Wrong writes beside a right one",
-          cards_table("The rows that hold each write's mark, or refer to such a row. If a table is only best "
-                      "effort, list it under <code>ignore</code>.",
-                      heads, rows)};
+          cards_table(
+              markup("The rows that hold each write's mark, or refer to such a row. If a table is only best "
+                     "effort, list it under <code>ignore</code>."),
+              heads, rows)};
 }
 
-std::string differences_html(const Value& details) {
-  std::string items;
-  for (const std::string& line : detail_texts(details, "differences"))
-    items += fmt::format("<li>{}</li>", escape_html(line));
+Html differences_html(const Value& details) {
+  Html items;
+  for (const std::string& line : detail_texts(details, "differences")) items += markup("<li>{}</li>", line);
   if (items.empty()) return {};
-  const std::string ignore = escape_html(detail_text(details, "ignore"));
-  return fmt::format(
+  const std::string ignore = detail_text(details, "ignore");
+  return markup(
       "<p>These writes differ from those of the baseline. Correct systems may do that too, so the verdict "
       "does not "
       "change.</p><ul>{}</ul><p>To make it a rule, add this to <code>commands</code>:</p><pre>{}</pre>"
       "{}",
-      items, escape_html(fmt::to_string(fmt::join(detail_texts(details, "rules"), "\n"))),
-      ignore.empty() ? "" : fmt::format("<p>To ignore it:</p><pre>{}</pre>", ignore));
+      items, fmt::to_string(fmt::join(detail_texts(details, "rules"), "\n")),
+      ignore.empty() ? Html() : markup("<p>To ignore it:</p><pre>{}</pre>", ignore));
 }
 
 SectionContent test_content(std::span<const Value> outputs) {
-  std::string html;
+  Html html;
   for (const Value& run : outputs) {
     const std::string error = detail_text(run, "error");
     const bool is_overdue = run.find("overdue") != nullptr;
-    html += fmt::format(
-        R"(<details{}><summary>At {}: {}</summary><pre class="tall" tabindex="0">{}</pre></details>)",
-        is_overdue ? " open" : "", moment_words(Duration(detail_number(run, "began"))),
-        error.empty()                     ? "passed"
-        : is_overdue                      ? "still failed after the time to recover"
-        : run.find("in_fault") != nullptr ? "failed during a fault, which is allowed"
-                                          : "failed while no fault was active",
-        escape_html(detail_text(run, "output")));
+    html +=
+        markup(R"(<details{}><summary>At {}: {}</summary><pre class="tall" tabindex="0">{}</pre></details>)",
+               is_overdue ? " open" : "", moment_words(Duration(detail_number(run, "began"))),
+               error.empty()                     ? "passed"
+               : is_overdue                      ? "still failed after the time to recover"
+               : run.find("in_fault") != nullptr ? "failed during a fault, which is allowed"
+                                                 : "failed while no fault was active",
+               detail_text(run, "output"));
   }
   return {html.empty() ? "" : "The output of test", html};
 }

@@ -10,8 +10,8 @@ namespace ordeal::report {
 namespace {
 
 /// Nothing for an empty value.
-std::string optional_attribute(std::string_view name, std::string_view value) {
-  return value.empty() ? "" : fmt::format(R"( {}="{}")", name, value);
+Html optional_attribute(std::string_view name, std::string_view value) {
+  return value.empty() ? Html() : markup(R"( {}="{}")", name, value);
 }
 
 }  // namespace
@@ -46,8 +46,8 @@ std::string escape_markdown(std::string_view text) {
   return out;
 }
 
-std::string table_cell(std::string_view label, std::string_view html) {
-  return fmt::format(R"(<td data-label="{}">{}</td>)", label, html.empty() ? "–" : html);
+Html table_cell(const Content& label, const Content& content) {
+  return markup(R"(<td data-label="{}">{}</td>)", label, content.empty() ? Content("–") : content);
 }
 
 std::string command_words(const std::vector<std::string>& words) {
@@ -56,25 +56,24 @@ std::string command_words(const std::vector<std::string>& words) {
   return line;
 }
 
-std::string cards_table(std::string_view caption, const std::vector<std::string>& heads,
-                        const std::vector<std::vector<std::string>>& rows, std::string_view row_id,
-                        std::string_view classes) {
-  std::string html = "<table" + optional_attribute("class", classes) + ">";
-  html += caption.empty() ? "<thead><tr>" : fmt::format("<caption>{}</caption><thead><tr>", caption);
-  for (const std::string& head : heads) html += fmt::format(R"(<th scope="col">{}</th>)", head);
-  html += "</tr></thead><tbody>";
-  for (const auto& row : rows) {
-    html += "<tr" + optional_attribute("data-testid", row_id) + ">";
-    for (std::size_t i = 0; i < row.size(); ++i) html += table_cell(heads[i], row[i]);
-    html += "</tr>";
+Html cards_table(const Content& caption, const Cells& heads, const std::vector<Cells>& rows,
+                 std::string_view row_id, std::string_view classes) {
+  Html head;
+  for (const Content& name : heads) head += markup(R"(<th scope="col">{}</th>)", name);
+  Html body;
+  for (const Cells& row : rows) {
+    Html cells;
+    for (std::size_t i = 0; i < row.size(); ++i) cells += table_cell(heads[i], row[i]);
+    body += markup("<tr{}>{}</tr>", optional_attribute("data-testid", row_id), cells);
   }
-  return html + "</tbody></table>";
+  return markup("<table{}>{}<thead><tr>{}</tr></thead><tbody>{}</tbody></table>",
+                optional_attribute("class", classes),
+                caption.empty() ? Html() : markup("<caption>{}</caption>", caption), head, body);
 }
 
-std::string definition_html(std::string_view term, std::string_view html, std::string_view id) {
-  if (html.empty()) return "";
-  return fmt::format("<div><dt>{}</dt><dd{}>{}</dd></div>", term, optional_attribute("data-testid", id),
-                     html);
+Html definition_html(std::string_view term, const Content& content, std::string_view id) {
+  if (content.empty()) return {};
+  return markup("<div><dt>{}</dt><dd{}>{}</dd></div>", term, optional_attribute("data-testid", id), content);
 }
 
 }  // namespace ordeal::report

@@ -101,34 +101,35 @@ class LimitPlot {
   double high_ = 0;
 };
 
-std::string limit_checks_table(const MeasuredLimit& limit) {
-  std::vector<std::vector<std::string>> rows;
+Html limit_checks_table(const MeasuredLimit& limit) {
+  std::vector<Cells> rows;
   rows.reserve(limit.checks.size());
   for (const verdict::LimitCheck& check : limit.checks) {
-    const std::string why = svg::escape_html("It " + check.why + ".");
-    rows.push_back(
-        {fmt::to_string(check.round.number), svg::escape_html(check.round.fault),
-         check.outcome == LimitOutcome::kBroken ? R"(<span class="bad">)" + why + "</span>" : why});
+    const std::string why = "It " + check.why + ".";
+    rows.push_back({fmt::to_string(check.round.number), check.round.fault,
+                    check.outcome == LimitOutcome::kBroken ? markup(R"(<span class="bad">{}</span>)", why)
+                                                           : Content(why)});
   }
-  return rows.empty() ? "" : cards_table("The result of each round.", {"Round", "Fault", "Result"}, rows);
+  return rows.empty() ? Html() : cards_table("The result of each round.", {"Round", "Fault", "Result"}, rows);
 }
 
 }  // namespace
 
 SectionContent limits_section(const ReportFacts& facts) {
-  std::string body;
+  Html body;
   for (const MeasuredLimit& limit :
        verdict::measure_limits(facts.input.plan_text, facts.input.history, facts.input.info))
-    body += fmt::format(R"(<h3>{0} each fault: {1}</h3><div class="scroll" tabindex="0" role="group" )"
-                        R"(aria-label="{0} each fault: {1}">{2}</div>{3})",
-                        limit.is_after ? "After" : "During", svg::escape_html(limit.name),
-                        LimitPlot(facts, limit).draw(), limit_checks_table(limit));
+    body += markup(R"(<h3>{0} each fault: {1}</h3><div class="scroll" tabindex="0" role="group" )"
+                   R"(aria-label="{0} each fault: {1}">{2}</div>{3})",
+                   limit.is_after ? "After" : "During", limit.name,
+                   Html::trusted(LimitPlot(facts, limit).draw()), limit_checks_table(limit));
   if (body.empty()) return {};
   return {
       "Limits on latency and metrics",
-      R"(<p class="lead">Shaded areas are faults, and a dashed line is a limit. The bars under a plot show )"
-      "when the limit applied. Of several series, the plot has the lowest and the highest value.</p>" +
-          body};
+      markup(
+          R"(<p class="lead">Shaded areas are faults, and a dashed line is a limit. The bars under a plot show )"
+          "when the limit applied. Of several series, the plot has the lowest and the highest value.</p>{}",
+          body)};
 }
 
 }  // namespace ordeal::report

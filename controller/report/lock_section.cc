@@ -72,9 +72,21 @@ std::optional<LockScene> choose_lock_scene(const VerdictRecord& verdict, const H
   return std::nullopt;
 }
 
+/// In pixels.
+struct LockLayout {
+  int left;   ///< where the time axis begins
+  int span;   ///< its length
+  int right;  ///< the margin after it
+  int ticks;
+  std::string_view attributes;
+};
+constexpr LockLayout kWideLock{100, 800, 50, 5, R"(data-testid="lock-figure")"};
+constexpr LockLayout kNarrowLock{84, 222, 30, 2, ""};
+
 class LockFigure {
  public:
-  LockFigure(const HistoryTable& history, LockScene scene) : history_(history), scene_(std::move(scene)) {
+  LockFigure(const HistoryTable& history, LockScene scene, const LockLayout& layout)
+      : history_(history), scene_(std::move(scene)), layout_(layout) {
     const Duration margin = std::max((scene_.to - scene_.from) / 12, milliseconds(5));
     scene_.from = std::max(scene_.from - margin, Duration());
     scene_.to += margin;
@@ -117,42 +129,39 @@ class LockFigure {
     if (named) add_label(to, *y, label->second);
   }
 
-  [[nodiscard]] std::string html() const {
+  [[nodiscard]] Html html() const {
     const int bottom = rows_ * kRowHeight + kRowHeight / 4;
     std::string ticks;
-    for (int i = 0; i <= kTicks; ++i) {
-      const Duration at = scene_.from + (scene_.to - scene_.from) / kTicks * i;
+    for (int i = 0; i <= layout_.ticks; ++i) {
+      const Duration at = scene_.from + (scene_.to - scene_.from) / layout_.ticks * i;
       ticks += svg::line(x(at), 0, x(at), bottom, {"tick"});
       ticks += svg::text(x(at), bottom + 16, moment_words(at), {"tick-label"});
     }
-    return fmt::format(
-        R"(<div class="scroll" tabindex="0">{}</div>{})",
-        svg::picture(kLeft + kSpan + kLeft / 2, bottom + 24, "Holders of the lock over time", ticks + svg_,
-                     {.classes = "violation", .more = R"(data-testid="lock-figure")"}),
-        left_out_ == 0
-            ? ""
-            : fmt::format("<p>{} more holds and writes are not drawn.</p>", count_words(left_out_)));
+    const Html picture =
+        Html::trusted(svg::picture(width(), bottom + 24, "Holders of the lock over time", ticks + svg_,
+                                   {.classes = "violation", .more = layout_.attributes}));
+    if (left_out_ == 0) return picture;
+    return markup("{}<p>{} more holds and writes are not drawn.</p>", picture, count_words(left_out_));
   }
 
  private:
-  static constexpr int kLeft = 100;
-  static constexpr int kSpan = 800;
   static constexpr int kRowHeight = 40;
   static constexpr int kRowsMax = 16;
-  static constexpr int kTicks = 5;
   static constexpr std::size_t kBytesMax = 400'000;
 
+  [[nodiscard]] int width() const { return layout_.left + layout_.span + layout_.right; }
   [[nodiscard]] bool shows(Duration from, Duration to) const {
     return from <= scene_.to && to >= scene_.from;
   }
   [[nodiscard]] double x(Duration time) const {
-    return kLeft + kSpan * (std::clamp(time, scene_.from, scene_.to) - scene_.from).seconds() /
-                       (scene_.to - scene_.from).seconds();
+    return layout_.left + layout_.span * (std::clamp(time, scene_.from, scene_.to) - scene_.from).seconds() /
+                              (scene_.to - scene_.from).seconds();
   }
 
   int add_row(std::string_view name) {
     const int y = ++rows_ * kRowHeight - kRowHeight / 4;
-    svg_ += svg::text(0, y + 4, name, {"lane-label"}) + svg::line(kLeft, y, kLeft + kSpan, y, {"lane"});
+    svg_ += svg::text(0, y + 4, name, {"lane-label"}) +
+            svg::line(layout_.left, y, layout_.left + layout_.span, y, {"lane"});
     return y;
   }
 
@@ -172,12 +181,20 @@ class LockFigure {
     svg_ += svg::rect(x(from), y - 7, std::max(x(to) - x(from), 1.0), 14, {kind});
   }
 
+  /// A label begins at its time if there is room. Else it ends there, or at the picture's edge.
   void add_label(Duration at, int y, std::string_view text) {
-    svg_ += svg::text(x(at), y - 12, text, {.more = x(at) > kLeft + kSpan * 0.7 ? svg::kEnd : svg::kStart});
+    constexpr double kCharacterWidth = 7.6;
+    const double length = kCharacterWidth * static_cast<double>(text.size());
+    if (x(at) + length <= width()) {
+      svg_ += svg::text(x(at), y - 12, text, {.more = svg::kStart});
+    } else {
+      svg_ += svg::text(std::clamp<double>(length, x(at), width()), y - 12, text, {.more = svg::kEnd});
+    }
   }
 
   const HistoryTable& history_;
   LockScene scene_;
+  LockLayout layout_;
   std::map<ProcessId, int> lanes_;
   int rows_ = 0;
   std::uint64_t left_out_ = 0;
@@ -203,22 +220,27 @@ SectionContent lock_section(const ReportFacts& facts) {
   const LockHistory locks = read_locks(history);
   const auto scene = choose_lock_scene(facts.verdict, history, locks);
   if (!scene || !locks.locks.contains(scene->lock)) return {};
-  LockFigure figure(history, *scene);
-  for (const FaultRecord& fault : facts.faults) figure.add(fault, input.info.nodes);
-  draw_holds(locks.locks.at(scene->lock).holds, figure);
-  for (const auto& [key, operations] : locks.resources) {
-    for (const GuardedOperation& used : operations) {
-      if (used.lock == scene->lock) figure.add(used);
+  const auto draw = [&](const LockLayout& layout) {
+    LockFigure figure(history, *scene, layout);
+    for (const FaultRecord& fault : facts.faults) figure.add(fault, input.info.nodes);
+    draw_holds(locks.locks.at(scene->lock).holds, figure);
+    for (const auto& [key, operations] : locks.resources) {
+      for (const GuardedOperation& used : operations) {
+        if (used.lock == scene->lock) figure.add(used);
+      }
     }
-  }
+    return figure.html();
+  };
   const Value name = history.pool().value(scene->lock);
   return {
       "Holders of the lock " + (name.is_nil() ? "" : value_words(name)),
-      figure.html() +
-          R"(<p class="caption">A bar shows when a process believed that it held the lock, from the grant )"
-          "until the release or the end of the lease. The bar is red and dashed if another process held "
-          "the lock at its start. A line is an operation under the lock. Its dot is filled if the resource "
-          "accepted it.</p>"};
+      wide_or_narrow("Holders of the lock", draw(kWideLock), draw(kNarrowLock)) +
+          markup(
+              R"(<p class="caption">A bar shows when a process believed that it held the lock, from the grant )"
+              "until the release or the end of the lease. The bar is red and dashed if another process held "
+              "the lock at its start. A line is an operation under the lock. Its dot is filled if the "
+              "resource "
+              "accepted it.</p>")};
 }
 
 }  // namespace ordeal::report

@@ -1,7 +1,6 @@
 #pragma once
 // The frame of a self-contained HTML page: content security policy, styles, header, navigation, sections,
-// footer and scripts. The report of a run is one such page. Members documented as HTML are inserted as they
-// are, so pass any text in them through escape_html (encode.h). All other members are escaped here.
+// footer and scripts. The report of a run is one such page.
 
 #include "controller/report/assets.h"
 #include "controller/report/encode.h"
@@ -17,7 +16,7 @@ inline constexpr const char* kPlayerFile = "player.html";
 /// A section without a heading is left out, together with its link.
 struct SectionContent {
   std::string heading;
-  std::string body;  ///< HTML
+  Html body;
 };
 
 struct PageSection {
@@ -29,23 +28,28 @@ struct PageSection {
 struct Page {
   std::string title;  ///< for the browser's tab; " – Ordeal" is appended
   std::string heading;
-  std::string summary = {};  ///< HTML, above the navigation
+  Html summary = {};  ///< above the navigation
   std::vector<PageSection> sections = {};
   /// Applied after report.css. The policy names each style and script by its hash, so `style` attributes and
   /// other scripts have no effect. To add one, list its file in CMakeLists.txt and declare it in assets.h.
   std::vector<const Asset*> extra_styles = {};
   std::vector<const Asset*> scripts = {};
   std::string data = {};    ///< JSON for the scripts, in the element with the id "data"; empty: none
-  bool has_server = false;  ///< its scripts may send requests to where it came from
-  int refresh_seconds = 0;  ///< the browser loads it again after this time. Zero: never
+  bool has_server = false;  ///< its scripts and forms may send requests to where it came from
+  /// It asks its server for itself at this interval, and changes in place (assets/live.js). Zero: never.
+  int refresh_seconds = 0;
 };
 
-/// The box at the top of a page. `verdict` selects its colour, and `more` stands below the rest. All are
-/// HTML.
-[[nodiscard]] std::string verdict_banner(std::string_view verdict, std::string_view mark,
-                                         std::string_view word, std::string_view says,
-                                         std::string_view more = "");
+/// The box at the top of a page. `verdict` selects its colour, and `more` stands below the rest.
+[[nodiscard]] Html verdict_banner(std::string_view verdict, std::string_view mark, std::string_view word,
+                                  const Html& says, const Html& more = {});
+
+/// Two pictures of the same thing, of which the style sheet shows the one that fits the screen.
+[[nodiscard]] Html wide_or_narrow(std::string_view label, const Html& wide, const Html& narrow);
 
 [[nodiscard]] std::string render_page(const Page& page);
+
+/// For a server: a rendered page, also one of an earlier release, whose header leads to the list of runs.
+[[nodiscard]] std::string with_link_to_runs(std::string page);
 
 }  // namespace ordeal::report

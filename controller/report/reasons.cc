@@ -80,24 +80,24 @@ std::string reason_words(const Op& complete) {
   return clip(text, kCharactersMax);
 }
 
-std::string reasons_table(const ReportFacts& facts) {
+Html reasons_table(const ReportFacts& facts) {
   constexpr std::size_t kGroupsMax = 40;
   const Groups groups = group(facts);
-  if (groups.empty()) return "<p>Every operation succeeded.</p>";
+  if (groups.empty()) return markup("<p>Every operation succeeded.</p>");
   std::vector<std::pair<std::pair<std::string, std::string>, Group>> sorted(groups.begin(), groups.end());
   std::ranges::stable_sort(sorted, std::greater(), [](const auto& each) { return each.second.count; });
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   for (std::size_t i = 0; i < std::min(kGroupsMax, sorted.size()); ++i) {
     const auto& [name, group] = sorted[i];
-    rows.push_back({name.first, group.reason.empty() ? "(none given)" : escape_html(group.reason),
-                    nodes_words(group), count_words(group.count), moment_words(group.first),
-                    moment_words(group.last)});
+    rows.push_back({name.first, group.reason.empty() ? "(none given)" : group.reason, nodes_words(group),
+                    count_words(group.count), moment_words(group.first), moment_words(group.last)});
   }
-  std::string html = cards_table("Operations that did not succeed, by reason",
-                                 {"Outcome", "Reason", "Nodes", "Count", "First", "Last"}, rows);
-  html += "<p>Errors that differ only in an address, an id or a time share a row, which shows the first.</p>";
+  Html html = cards_table("Operations that did not succeed, by reason",
+                          {"Outcome", "Reason", "Nodes", "Count", "First", "Last"}, rows);
+  html += markup(
+      "<p>Errors that differ only in an address, an id or a time share a row, which shows the first.</p>");
   if (sorted.size() > kGroupsMax)
-    html += fmt::format("<p>{} more reasons are not listed.</p>", sorted.size() - kGroupsMax);
+    html += markup("<p>{} more reasons are not listed.</p>", sorted.size() - kGroupsMax);
   return html;
 }
 

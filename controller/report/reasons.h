@@ -13,6 +13,6 @@ namespace ordeal::report {
 
 /// A table: outcome, reason, nodes, how often, first and last time. `same_error.h` decides which errors share
 /// a row.
-[[nodiscard]] std::string reasons_table(const ReportFacts& facts);
+[[nodiscard]] Html reasons_table(const ReportFacts& facts);
 
 }  // namespace ordeal::report

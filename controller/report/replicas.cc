@@ -65,7 +65,7 @@ std::string lag_background(const ReplicaLog& log, Duration end) {
   return svg;
 }
 
-std::string lag_figure(const ReplicaLog& log, Duration end) {
+Html lag_figure(const ReplicaLog& log, Duration end) {
   std::vector<std::vector<std::uint64_t>> lags(log.samples.size());
   std::uint64_t most = 1;
   for (std::size_t node = 0; node < lags.size(); ++node) {
@@ -80,19 +80,20 @@ std::string lag_figure(const ReplicaLog& log, Duration end) {
       steps += fmt::format("V{}h2", base - lag * (lag_lane(log) - 6) / most);
     svg += svg::text(16, base - 4, name_at(node)) + svg::path(fmt::format("{}V{}z", steps, base), {"lag"});
   }
-  return fmt::format(
+  return markup(
       R"(<div class="scroll" tabindex="0" role="group" aria-label="Lag of each replica">{}</div>)"
       R"(<p class="caption">Each row shows how many updates a replica was missing. The full height is {}. )"
       R"(Shaded areas are faults. A dashed line marks when the replicas converged.</p>)",
-      svg::picture(1070, lags.size() * lag_lane(log) + 26, "Updates that each replica was missing over time",
-                   svg, {"lags"}, /*scales=*/true),
+      Html::trusted(svg::picture(1070, lags.size() * lag_lane(log) + 26,
+                                 "Updates that each replica was missing over time", svg, {"lags"},
+                                 /*scales=*/true)),
       count_words(most, "update", "updates"));
 }
 
-std::string convergence_sentence(const ReplicaLog& log) {
+Html convergence_sentence(const ReplicaLog& log) {
   if (const auto pair = log.dissenters())
-    return fmt::format(R"(<p class="bad">{} and {} still differed at the end of the run.</p>)",
-                       name_at(pair->first), name_at(pair->second));
+    return markup(R"(<p class="bad">{} and {} still differed at the end of the run.</p>)",
+                  name_at(pair->first), name_at(pair->second));
   std::size_t converged = 0;
   Duration longest;
   for (const Heal& heal : log.heals) {
@@ -101,26 +102,26 @@ std::string convergence_sentence(const ReplicaLog& log) {
     ++converged;
     longest = std::max(longest, *time);
   }
-  if (converged == 0) return "<p>The replicas were not seen to converge after any heal.</p>";
-  return fmt::format("<p>The replicas converged after {} of {}, within {} ms.</p>", converged,
-                     count_words(log.heals.size(), "heal", "heals"), count_words(longest.ms()));
+  if (converged == 0) return markup("<p>The replicas were not seen to converge after any heal.</p>");
+  return markup("<p>The replicas converged after {} of {}, within {} ms.</p>", converged,
+                count_words(log.heals.size(), "heal", "heals"), count_words(longest.ms()));
 }
 
-std::string heals_table(const ReplicaLog& log) {
-  std::vector<std::string> heads{"Healed", "Converged after"};
+Html heals_table(const ReplicaLog& log) {
+  Cells heads{"Healed", "Converged after"};
   const bool each_replica = log.samples.size() <= kReplicasListedMax;
   for (std::size_t node = 0; each_replica && node < log.samples.size(); ++node)
     heads.push_back(name_at(node));
   const auto words = [](std::optional<Duration> time) {
-    return time ? fmt::format("{} ms", count_words(time->ms())) : R"(<span class="bad">not seen</span>)";
+    return time ? markup("{} ms", count_words(time->ms())) : markup(R"(<span class="bad">not seen</span>)");
   };
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   for (const Heal& heal : log.heals) {
     const auto time = log.converged(heal);
-    std::string all = words(time);
+    Html all = words(time);
     if (time && heal.healed + *time > heal.calm_until)
-      all += " <small>(after the fault-free period ended)</small>";
-    if (time && heal.last && log.dissenters()) all = R"(<span class="bad">states differ</span>)";
+      all += markup(" <small>(after the fault-free period ended)</small>");
+    if (time && heal.last && log.dissenters()) all = markup(R"(<span class="bad">states differ</span>)");
     rows.push_back({moment_words(heal.healed) + (heal.last ? " (final)" : ""), all});
     if (!each_replica) continue;
     for (const auto& each : log.caught_up(heal)) rows.back().push_back(words(each));
@@ -184,7 +185,7 @@ std::map<Value, std::array<LastRead, 2>> last_reads(const HistoryTable& history,
 }
 
 /// Of two sets only what the other lacks.
-std::string read_beside(const LastRead& read, const LastRead& other) {
+Html read_beside(const LastRead& read, const LastRead& other) {
   Value shown = *read.value;
   std::string rest;
   if (const Value::List* others = other.value->as_list(); others != nullptr && shown.as_list() != nullptr) {
@@ -193,13 +194,11 @@ std::string read_beside(const LastRead& read, const LastRead& other) {
         std::erase_if(*shown.as_list(), [&](const Value& each) { return there.contains(each); });
     rest = fmt::format("and {} in common, ", count_words(common));
   }
-  return fmt::format("<code>{}</code> <small>{}at {}</small>", escape_html(value_words(shown)), rest,
-                     moment_words(read.at));
+  return markup("<code>{}</code> <small>{}at {}</small>", value_words(shown), rest, moment_words(read.at));
 }
 
-std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, const Apart& apart,
-                         Duration from) {
-  std::vector<std::vector<std::string>> rows;
+Html side_by_side(const ReplicaLog& log, const HistoryTable& history, const Apart& apart, Duration from) {
+  std::vector<Cells> rows;
   for (std::size_t origin = 0; origin < log.samples.size(); ++origin) {
     const bool same = updates_at(log, apart.nodes[0], origin, apart.at) ==
                       updates_at(log, apart.nodes[1], origin, apart.at);
@@ -212,17 +211,16 @@ std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, con
   for (const std::size_t node : apart.nodes) {
     const ReplicaSample* sample = log.known(node, apart.at);
     rows.back().push_back(sample == nullptr
-                              ? ""
-                              : fmt::format("<code>{:016x}</code> <small>{} live entries, {} stored</small>",
-                                            sample->digest, count_words(sample->live),
-                                            count_words(sample->held)));
+                              ? Html()
+                              : markup("<code>{:016x}</code> <small>{} live entries, {} stored</small>",
+                                       sample->digest, count_words(sample->live), count_words(sample->held)));
   }
   std::size_t keys = 0;
   for (const auto& [key, reads] : last_reads(history, apart.nodes, from, apart.at)) {
     if (!reads[0].value || !reads[1].value || *reads[0].value == *reads[1].value) continue;
     if (++keys > kKeysComparedMax) continue;
-    rows.push_back({fmt::format("<code>{}</code>", escape_html(value_words(key))),
-                    read_beside(reads[0], reads[1]), read_beside(reads[1], reads[0])});
+    rows.push_back({markup("<code>{}</code>", value_words(key)), read_beside(reads[0], reads[1]),
+                    read_beside(reads[1], reads[0])});
   }
   return cards_table(fmt::format("The state of both replicas, and {} of {} whose last reads differed",
                                  std::min(keys, kKeysComparedMax), count_words(keys, "key", "keys")),
@@ -230,12 +228,12 @@ std::string side_by_side(const ReplicaLog& log, const HistoryTable& history, con
 }
 
 /// A difference that stayed comes first, then the widest.
-std::string comparisons(const ReplicaLog& log, const HistoryTable& history) {
-  std::string html;
+Html comparisons(const ReplicaLog& log, const HistoryTable& history) {
+  Html html;
   const auto add = [&](const Apart& apart, Duration from, std::string_view when) {
-    html += fmt::format("<details{}><summary>{} and {} {}</summary>{}</details>", html.empty() ? " open" : "",
-                        name_at(apart.nodes[0]), name_at(apart.nodes[1]), when,
-                        side_by_side(log, history, apart, from));
+    html += markup("<details{}><summary>{} and {} {}</summary>{}</details>", html.empty() ? " open" : "",
+                   name_at(apart.nodes[0]), name_at(apart.nodes[1]), when,
+                   side_by_side(log, history, apart, from));
   };
   if (const auto pair = log.dissenters())
     add({{pair->first, pair->second}, last_time(history)},
@@ -252,7 +250,7 @@ std::string comparisons(const ReplicaLog& log, const HistoryTable& history) {
     add(apart, from,
         fmt::format("at {}, {} apart", moment_words(apart.at),
                     count_words(apart.updates, "update", "updates")));
-  return html.empty() ? html : "<h3>The replicas that differed most</h3>" + html;
+  return html.empty() ? html : markup("<h3>The replicas that differed most</h3>{}", html);
 }
 
 }  // namespace

@@ -97,14 +97,16 @@ Page page_of_verdict(const ReportFacts& facts) {
 
 /// `rounds` has the nodes' own names already.
 std::string assemble(const ReportFacts& facts, Page page, SectionContent rounds, std::string data) {
-  page.scripts = {&assets::page_js,     &assets::data_js,    &assets::plot_js,     &assets::operations_js,
-                  &assets::timeline_js, &assets::latency_js, &assets::violation_js};
+  page.scripts = {&assets::page_js, &assets::data_js,     &assets::plot_js,    &assets::operations_js,
+                  &assets::logs_js, &assets::timeline_js, &assets::latency_js, &assets::violation_js};
   page.data = std::move(data);
-  const std::vector<std::string>& names = facts.input.info.node_names;
-  page.summary = with_node_names(page.summary, names);
+  std::vector<std::string> names;
+  for (const std::string& name : facts.input.info.node_names) names.push_back(Content(name).source());
+  const auto rename = [&](Html& html) { html = Html::trusted(with_node_names(html.source(), names)); };
+  rename(page.summary);
   for (PageSection& section : page.sections) {
     // A plan has to stay as it can be read back.
-    if (section.id != "plan") section.content.body = with_node_names(section.content.body, names);
+    if (section.id != "plan") rename(section.content.body);
   }
   // After the renaming, which must not change what a node logged.
   if (!rounds.heading.empty())
@@ -186,8 +188,9 @@ static Result<std::string> render_with(const ReportInput& input, const ReportLim
   std::string data;
   for (std::size_t shown_max = limits.operations_max;;) {
     shown = choose_shown(summary, always, shown_max);
-    data = print_report_data({input.history, summary, faults, input.info.leaders, shown, guilty,
-                              input.info.nodes, input.info.node_names, verdict.headline.offending});
+    data =
+        print_report_data({input.history, summary, faults, input.info.leaders, shown, guilty,
+                           input.info.nodes, input.info.node_names, verdict.headline.offending, &input.logs});
     if (data.size() <= limits.bytes_max || shown.size() <= always.size() + 1) break;
     // Some operations are longer than others, so this aims a little lower.
     shown_max = std::min(shown.size() - 1, shown.size() * (limits.bytes_max / 10 * 9) / data.size());
@@ -201,7 +204,7 @@ Result<std::string> render_report(const ReportInput& input, const ReportLimits& 
   });
 }
 
-Result<std::string> render_report_so_far(const ReportInput& input, const std::string& top) {
+Result<std::string> render_report_so_far(const ReportInput& input, const Html& top) {
   constexpr int kRefreshSeconds = 3;
   // The browser gets all of it again at each refresh.
   constexpr ReportLimits kLimits{.operations_max = 50'000};

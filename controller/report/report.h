@@ -3,6 +3,8 @@
 // without network, and every text that comes from the run is escaped; should an escape ever be missed, the
 // page's content security policy names the hashes of our own scripts and nothing else runs.
 
+#include "controller/report/html.h"
+#include "controller/report/node_logs.h"
 #include "controller/verdict/decide.h"
 
 #include <map>
@@ -30,6 +32,7 @@ struct ReportInput : verdict::Evidence {
   std::vector<RoundResult> rounds = {};
   /// By the number of a round: what each node logged around its fault.
   std::map<std::uint32_t, std::vector<LogQuote>> round_logs = {};
+  NodeLogs logs = {};
   std::optional<RunVerdict> without_known = {};  ///< as in VerdictRecord
   std::vector<Excused> excused = {};
 };
@@ -44,9 +47,9 @@ struct ReportLimits {
 /// kInvalidArgument when the history is not well-formed, with the rule it breaks, or begins before 0.
 [[nodiscard]] Result<std::string> render_report(const ReportInput& input, const ReportLimits& limits = {});
 
-/// The report so far of a run that goes on: its rounds and charts, without a verdict. The page reloads
-/// itself. `top` is HTML that stands in place of the verdict. Errors as of render_report.
-[[nodiscard]] Result<std::string> render_report_so_far(const ReportInput& input, const std::string& top);
+/// The report so far of a run that goes on: its rounds and charts, without a verdict. The page updates
+/// itself. `top` stands in place of the verdict. Errors as of render_report.
+[[nodiscard]] Result<std::string> render_report_so_far(const ReportInput& input, const Html& top);
 
 /// The verdict of the same input, for verdict.json and the exit code.
 [[nodiscard]] VerdictRecord make_verdict(const ReportInput& input);

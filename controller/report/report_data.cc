@@ -152,6 +152,23 @@ Value::List leaders_json(const std::vector<LeaderInterval>& leaders) {
   return out;
 }
 
+/// What assets/logs.js reads. Nil: there are no logs.
+Value logs_json(const NodeLogs* logs) {
+  if (logs == nullptr || logs->logs.empty()) return {};
+  Value::List files;
+  for (const TimedLog& log : logs->logs) {
+    Value::List lines;
+    for (const TimedLine& line : log.lines)
+      lines.emplace_back(Value::List{JsonFields::value_of(line.number),
+                                     line.seen ? Value(line.seen->ms()) : Value(), line.text});
+    files.emplace_back(Value::Map{{"node", JsonFields::value_of(log.node.value())},
+                                  {"file", printable(log.file)},
+                                  {"lines", std::move(lines)}});
+  }
+  return pack(print_json(Value::Map{{"zero_ms", logs->zero ? Value(logs->zero->ns() / 1'000'000) : Value()},
+                                    {"files", std::move(files)}}));
+}
+
 }  // namespace
 
 std::string print_report_data(const ReportData& data) {
@@ -165,7 +182,8 @@ std::string print_report_data(const ReportData& data) {
                             {"slices", slices_json(data.digest.slices)},
                             {"faults", faults_json(data)},
                             {"absences", absences_json(data)},
-                            {"leaders", leaders_json(data.leaders)}};
+                            {"leaders", leaders_json(data.leaders)},
+                            {"logs", logs_json(data.logs)}};
   return print_json(document);
 }
 

@@ -3,6 +3,7 @@
 // of distinct texts (pack.h), so that a million of them stay small and load fast.
 
 #include "controller/report/digest.h"
+#include "controller/report/node_logs.h"
 #include "controller/timeline/faults.h"
 
 #include <optional>
@@ -22,6 +23,7 @@ struct ReportData {
   std::uint32_t nodes = 0;
   std::vector<std::string> node_names = {};   ///< as in RunInfo
   std::optional<std::size_t> offending = {};  ///< the member of `guilty` that the headline names
+  const NodeLogs* logs = nullptr;
 };
 
 /// JSON, not yet safe inside HTML: see escape_script.

@@ -13,109 +13,105 @@ namespace ordeal::report {
 namespace {
 
 /// Those of the nodes, without those of agents and clients.
-std::string whole_log_links(const ReportInput& input) {
+Html whole_log_links(const ReportInput& input) {
   constexpr std::string_view kFolder = "nodes/";
-  std::string links;
+  Html links;
   for (const std::string& file : input.files) {
     if (!file.starts_with(kFolder)) continue;
     const std::string name = file.substr(kFolder.size());
     if (name.starts_with("node-") || parse_node_name(name.substr(0, name.find('/'))) != kNoNode)
-      links += fmt::format(R"(<li><a href="./{}">{}</a></li>)", os::percent_encode(file, os::Slash::kKeep),
-                           escape_html(name));
+      links += markup(R"(<li><a href="./{}">{}</a></li>)", os::percent_encode(file, os::Slash::kKeep), name);
   }
-  return links.empty() ? ""
-                       : R"(<div id="whole-logs" class="round-logs"><h3>Whole logs</h3><ul class="files">)" +
-                             links + "</ul></div>";
+  if (links.empty()) return {};
+  return markup(
+      R"(<div id="whole-logs" class="round-logs"><h3>Whole logs</h3><ul class="files">{}</ul></div>)", links);
 }
 
-std::string round_logs_html(const RoundResult& round, const ReportInput& input) {
+Html round_logs_html(const RoundResult& round, const ReportInput& input) {
   const auto logs = input.round_logs.find(round.number);
-  if (logs == input.round_logs.end()) return "";
-  std::string html = fmt::format(
+  if (logs == input.round_logs.end()) return {};
+  Html html = markup(
       R"(<div id="round-{0}" class="round-logs"><h3>Logs of round {0}: {1}</h3>)"
       R"(<p>Lines have their numbers. Repeated lines and the middle of a long excerpt are left out. <a href="#rounds">Close</a></p>)",
-      round.number, escape_html(round.fault));
+      round.number, round.fault);
   for (const auto& [node, text] : logs->second)
-    html +=
-        fmt::format(R"(<details open><summary>{}</summary><pre class="tall" tabindex="0">{}</pre></details>)",
-                    escape_html(with_node_names(node_name(node), input.info.node_names)), escape_html(text));
-  return html + "</div>";
+    html += markup(R"(<details open><summary>{}</summary><pre class="tall" tabindex="0">{}</pre></details>)",
+                   with_node_names(node_name(node), input.info.node_names), text);
+  return html + markup("</div>");
 }
 
-std::vector<std::string> round_row(const RoundResult& round, std::string_view logs_link) {
+Cells round_row(const RoundResult& round, const Html& logs_link) {
   constexpr std::array kTags = {"valid", "unknown", "invalid"};  // By RoundOutcome.
-  std::vector<std::string> cells;
-  for (const std::string& cell : round_cells(round)) cells.push_back(escape_html(cell));
+  const RoundCells texts = round_cells(round);
+  Cells cells(texts.begin(), texts.end());
   const bool is_accepted = has_only_known(round);
-  cells.back() = fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
-                             is_accepted ? "unknown" : kTags.at(static_cast<std::size_t>(round.outcome)),
-                             cells.back(), escape_html(is_accepted ? known_reasons(round) : round.why));
-  cells.push_back(
-      fmt::format(R"(<a href="#timeline" data-from="{0:.3f}" data-to="{1:.3f}">at {0:.1f} s</a> {2})",
-                  round.began.seconds(), round.ended.seconds(), logs_link));
+  cells.back() = markup(R"(<span class="tag {}">{}</span> <small>{}</small>)",
+                        is_accepted ? "unknown" : kTags.at(static_cast<std::size_t>(round.outcome)),
+                        cells.back(), is_accepted ? known_reasons(round) : round.why);
+  cells.emplace_back(
+      markup(R"(<a href="#timeline" data-from="{0:.3f}" data-to="{1:.3f}">at {0:.1f} s</a> {2})",
+             round.began.seconds(), round.ended.seconds(), logs_link));
   return cells;
 }
 
-std::string failed_rounds_html(const ReportFacts& facts) {
-  std::string html;
+Html failed_rounds_html(const ReportFacts& facts) {
+  Html html;
   for (const RoundResult& round : first_failures(facts.verdict.rounds)) {
     const std::string command = replay_command(facts.input.info, round);
     if (command.empty()) continue;
-    html += fmt::format(
-        R"(<p class="repeat"><span>Play round {} alone</span><code data-testid="only">{}</code></p>)",
-        round.number, escape_html(command));
+    html +=
+        markup(R"(<p class="repeat"><span>Play round {} alone</span><code data-testid="only">{}</code></p>)",
+               round.number, command);
     for (const std::string& entry : facts.input.info.system_folder.empty()
                                         ? std::vector<std::string>()
                                         : known_entries(facts.verdict, round))
-      html += fmt::format(
-          R"(<p class="repeat"><span>or accept it under <code>known</code></span><code>{}</code></p>)",
-          escape_html(entry));
+      html +=
+          markup(R"(<p class="repeat"><span>or accept it under <code>known</code></span><code>{}</code></p>)",
+                 entry);
   }
-  return html.empty() ? ""
-                      : "<details><summary>Repeat or accept a failed round</summary>" + html + "</details>";
+  if (html.empty()) return {};
+  return markup("<details><summary>Repeat or accept a failed round</summary>{}</details>", html);
 }
 
 }  // namespace
 
 SectionContent rounds_so_far_section(const ReportFacts& facts) {
   const std::vector<RoundResult>& rounds = facts.verdict.rounds;
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   for (auto round = rounds.rbegin(); round != rounds.rend(); ++round) {
     const bool is_open = round == rounds.rbegin() && !round->recovered_in;
     const std::string unsettled = unsettled_words(*round);
-    rows.push_back({std::to_string(round->number), escape_html(round_cell(*round, "fault")),
-                    escape_html(round_cell(*round, "served")),
-                    is_open ? "not yet" : escape_html(round_cell(*round, "recovered in")),
-                    escape_html(unsettled), escape_html(round_cell(*round, "exits"))});
+    rows.push_back({std::to_string(round->number), round_cell(*round, "fault"), round_cell(*round, "served"),
+                    is_open ? "not yet" : round_cell(*round, "recovered in"), unsettled,
+                    round_cell(*round, "exits")});
   }
   if (rows.empty()) return {};
   return {plural(rounds.size(), "round") + " so far",
-          R"(<div class="tall">)" +
-              cards_table("The latest comes first. The data is checked after the last round.",
-                          {"round", "fault", "served", "recovered in", "data", "exits"}, rows, "round") +
-              "</div>"};
+          markup(R"(<div class="tall">{}</div>)",
+                 cards_table("The latest comes first. The data is checked after the last round.",
+                             {"round", "fault", "served", "recovered in", "data", "exits"}, rows, "round"))};
 }
 
 SectionContent rounds_section(const ReportFacts& facts) {
   if (facts.verdict.rounds.empty()) return {};
-  const std::string whole = whole_log_links(facts.input);
-  const std::string whole_link = whole.empty() ? "" : R"(<a href="#whole-logs">whole logs</a>)";
-  std::vector<std::vector<std::string>> rows;
-  std::string logs;
+  const Html whole = whole_log_links(facts.input);
+  const Html whole_link = whole.empty() ? Html() : markup(R"(<a href="#whole-logs">whole logs</a>)");
+  std::vector<Cells> rows;
+  Html logs;
   for (const RoundResult& round : worst_first(facts.verdict.rounds)) {
-    const std::string own = round_logs_html(round, facts.input);
-    rows.push_back(round_row(
-        round, own.empty() ? whole_link : fmt::format(R"(<a href="#round-{}">logs</a>)", round.number)));
+    const Html own = round_logs_html(round, facts.input);
+    rows.push_back(
+        round_row(round, own.empty() ? whole_link : markup(R"(<a href="#round-{}">logs</a>)", round.number)));
     logs += own;
   }
-  std::vector<std::string> heads(kRoundColumns.begin(), kRoundColumns.end());
+  Cells heads(kRoundColumns.begin(), kRoundColumns.end());
   heads.emplace_back("see");
-  const std::string table = cards_table(
+  const Html table = cards_table(
       "The worst come first. Served is the share of requests during the fault. Recovery counts from the "
       "heal.",
       heads, rows, "round");
   return {round_counts_words(facts.verdict.rounds),
-          fmt::format(R"(<div class="tall">{}</div>{}{}{})", table, failed_rounds_html(facts), logs, whole)};
+          markup(R"(<div class="tall">{}</div>{}{}{})", table, failed_rounds_html(facts), logs, whole)};
 }
 
 }  // namespace ordeal::report

@@ -21,7 +21,7 @@ struct ReportFacts {
   std::size_t shown = 0;  ///< operations that the pictures show one by one
 };
 
-[[nodiscard]] std::string verdict_section(const ReportFacts& facts);
+[[nodiscard]] Html verdict_section(const ReportFacts& facts);
 /// Empty without rounds. The nodes have their own names in it already.
 [[nodiscard]] SectionContent rounds_section(const ReportFacts& facts);
 /// The same for a run that goes on, in order of time.

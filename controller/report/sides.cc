@@ -106,7 +106,7 @@ std::string sides_text(const std::vector<Split>& splits) {
 
 SectionContent sides_section(const std::vector<Split>& splits) {
   if (splits.empty()) return {};
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   for (const Split& split : splits) {
     for (const Side& side : split.sides) {
       const std::string names = node_list_words(side.nodes) + (side.majority ? " (majority)" : " (minority)");

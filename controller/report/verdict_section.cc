@@ -20,11 +20,11 @@ namespace {
 struct Words {
   std::string_view mark;
   std::string_view name;
-  std::string says;  ///< HTML
+  Html says;
 };
 
 /// The property that a checker tests, as a noun.
-std::string model_words(const std::string& checker) {
+Html model_words(const std::string& checker) {
   using Noun = std::pair<std::string_view, std::string_view>;
   static constexpr std::array kNouns = {
       Noun{"linearizable", "linearizability"},
@@ -54,34 +54,34 @@ std::string model_words(const std::string& checker) {
       Noun{"liveness", "liveness"},
   };
   const auto* const known = std::ranges::find(kNouns, std::string_view(checker), &Noun::first);
-  if (known != kNouns.end()) return fmt::format("<strong>{}</strong>", known->second);
-  return fmt::format("the <strong>{}</strong> check", escape_html(checker));
+  if (known != kNouns.end()) return markup("<strong>{}</strong>", known->second);
+  return markup("the <strong>{}</strong> check", checker);
 }
 
-/// The models of the findings with this verdict.
-std::vector<std::string> models_with(const ReportFacts& facts, Verdict verdict) {
+/// The models of the findings with this verdict, as a list in words.
+Html models_with(const ReportFacts& facts, Verdict verdict) {
   std::vector<std::string> models;
   for (const Finding& finding : facts.input.findings) {
     // The monitor of the load has no model of its own.
     if (finding.verdict != verdict || finding.checker == "live") continue;
-    std::string model = model_words(finding.checker);
+    std::string model = model_words(finding.checker).source();
     if (std::ranges::find(models, model) == models.end()) models.push_back(std::move(model));
   }
-  return models;
+  return Html::trusted(join_words(models));
 }
 
-std::string valid_words(const ReportFacts& facts) {
-  const std::vector<std::string> models = models_with(facts, Verdict::kValid);
-  if (models.empty()) return "No violation was found.";
-  return fmt::format("No violation was found. This run satisfies {}.", join_words(models));
+Html valid_words(const ReportFacts& facts) {
+  const Html models = models_with(facts, Verdict::kValid);
+  if (models.empty()) return markup("No violation was found.");
+  return markup("No violation was found. This run satisfies {}.", models);
 }
 
-std::string invalid_words(const ReportFacts& facts) {
-  const std::vector<std::string> models = models_with(facts, Verdict::kInvalid);
-  const std::string violated =
-      models.empty() ? "This run has a violation." : fmt::format("This run violates {}.", join_words(models));
+Html invalid_words(const ReportFacts& facts) {
+  const Html models = models_with(facts, Verdict::kInvalid);
+  const Html violated =
+      models.empty() ? markup("This run has a violation.") : markup("This run violates {}.", models);
   if (!facts.input.beyond_promise) return violated;
-  return violated + " The system does not guarantee that under this plan.";
+  return violated + markup(" The system does not guarantee that under this plan.");
 }
 
 Words words_of(const ReportFacts& facts) {
@@ -92,86 +92,83 @@ Words words_of(const ReportFacts& facts) {
       return {"✗", "Invalid", invalid_words(facts)};
     case RunVerdict::kUnknown:
       if (std::ranges::count(facts.input.findings, std::string("lesson"), &Finding::checker) != 0)
-        return {"?", "Hidden", "This run is an exercise."};
-      return {"?", "Unknown", "The check could not decide whether this run is valid."};
+        return {"?", "Hidden", markup("This run is an exercise.")};
+      return {"?", "Unknown", markup("The check could not decide whether this run is valid.")};
     case RunVerdict::kVacuous:
-      return {"∅", "Vacuous", "No violation was found, but the run proves nothing:"};
+      return {"∅", "Vacuous", markup("No violation was found, but the run proves nothing:")};
   }
   return {};
 }
 
 /// Of an unknown verdict: why. What an invalid one rests on is the headline, and the violation below.
-std::string deciding_why(const ReportFacts& facts) {
-  if (!facts.verdict.headline.text.empty()) return "";
+Html deciding_why(const ReportFacts& facts) {
+  if (!facts.verdict.headline.text.empty()) return {};
   for (const Finding& finding : facts.input.findings) {
     const bool decides =
         (facts.verdict.verdict == RunVerdict::kInvalid && finding.verdict == Verdict::kInvalid) ||
         (facts.verdict.verdict == RunVerdict::kUnknown && finding.verdict == Verdict::kUnknown);
-    if (decides) return fmt::format(R"(<p class="why">{}</p>)", escape_html(finding.why));
+    if (decides) return markup(R"(<p class="why">{}</p>)", finding.why);
   }
-  if (facts.input.findings.empty()) return "<p class=\"why\">No checker ran on this history.</p>";
-  return "";
+  if (facts.input.findings.empty()) return markup("<p class=\"why\">No checker ran on this history.</p>");
+  return {};
 }
 
 /// What happened, first of all; without a violation what the verdict means.
-std::string says(const ReportFacts& facts, std::string_view meaning) {
+Html says(const ReportFacts& facts, const Html& meaning) {
   const std::string& headline = facts.verdict.headline.text;
-  if (headline.empty()) return fmt::format(R"(<p class="says">{}</p>)", meaning);
-  return fmt::format(R"(<p class="says" data-testid="headline">{}</p><p class="why">{}</p>)",
-                     escape_html(headline), meaning);
+  if (headline.empty()) return markup(R"(<p class="says">{}</p>)", meaning);
+  return markup(R"(<p class="says" data-testid="headline">{}</p><p class="why">{}</p>)", headline, meaning);
 }
 
-std::string vacuous_reasons(const ReportFacts& facts) {
+Html vacuous_reasons(const ReportFacts& facts) {
   const std::vector<std::string> reasons = texts_of(facts.input.summary.vacuous);
-  if (reasons.empty()) return "";
-  std::string items;
-  for (const std::string& reason : reasons)
-    items += fmt::format("<li data-testid=\"vacuous\">{}</li>", escape_html(reason));
-  const std::string lead = facts.verdict.verdict == RunVerdict::kVacuous
-                               ? ""
-                               : "<p>The run also missed these expectations of its plan:</p>";
-  return lead + "<ul class=\"reasons\">" + items + "</ul>";
+  if (reasons.empty()) return {};
+  Html items;
+  for (const std::string& reason : reasons) items += markup("<li data-testid=\"vacuous\">{}</li>", reason);
+  const Html lead = facts.verdict.verdict == RunVerdict::kVacuous
+                        ? Html()
+                        : markup("<p>The run also missed these expectations of its plan:</p>");
+  return markup(R"({}<ul class="reasons">{}</ul>)", lead, items);
 }
 
-std::string log_quotes(const ReportFacts& facts) {
-  std::string items;
+Html titled_list(const Html& title, const Html& items) {
+  if (items.empty()) return {};
+  return markup(R"(<p class="why">{}:</p><ul class="reasons why">{}</ul>)", title, items);
+}
+
+Html log_quotes(const ReportFacts& facts) {
+  Html items;
   for (const auto& [node, text] : facts.verdict.log_lines)
-    items += fmt::format(R"(<li data-testid="log-line">{}: <code>{}</code></li>)", node_name(node),
-                         escape_html(text));
-  return items.empty() ? ""
-                       : R"(<p class="why">Unusual lines in the nodes' logs:</p><ul class="reasons why">)" +
-                             items + "</ul>";
+    items += markup(R"(<li data-testid="log-line">{}: <code>{}</code></li>)", node_name(node), text);
+  return titled_list(markup("Unusual lines in the nodes' logs"), items);
 }
 
-std::string excused_list(const ReportFacts& facts) {
-  std::string items;
+Html excused_list(const ReportFacts& facts) {
+  Html items;
   for (const Excused& entry : facts.verdict.excused)
-    items += fmt::format("<li>{}. That does not count, because {}.</li>", escape_html(entry.what),
-                         escape_html(entry.why));
-  return items.empty() ? "" : R"(<p class="why">Excused:</p><ul class="reasons why">)" + items + "</ul>";
+    items += markup("<li>{}. That does not count, because {}.</li>", entry.what, entry.why);
+  return titled_list(markup("Excused"), items);
 }
 
-std::string unchecked_list(const ReportFacts& facts) {
-  std::string items;
+Html unchecked_list(const ReportFacts& facts) {
+  Html items;
   for (const Unchecked& entry : facts.verdict.unchecked)
-    items += fmt::format("<li data-testid=\"unchecked\">{}</li>", escape_html(entry.text));
-  return items.empty() ? "" : R"(<p class="why">Not checked:</p><ul class="reasons why">)" + items + "</ul>";
+    items += markup("<li data-testid=\"unchecked\">{}</li>", entry.text);
+  return titled_list(markup("Not checked"), items);
 }
 
-std::string figure(std::string_view id, std::string_view label, std::string_view number,
-                   std::string_view note) {
-  return fmt::format(
+Html figure(std::string_view id, std::string_view label, std::string_view number, std::string_view note) {
+  return markup(
       R"(<div class="figure"><dt>{}</dt><dd><span class="number" data-testid="{}">{}</span>{}</dd></div>)",
-      label, id, number, note.empty() ? "" : fmt::format(R"( <small>{}</small>)", note));
+      label, id, number, note.empty() ? Html() : markup(R"( <small>{}</small>)", note));
 }
 
-std::string figures(const ReportFacts& facts) {
+Html figures(const ReportFacts& facts) {
   const OutcomeCounts& ops = facts.verdict.operations;
   const FaultCounts& faults = facts.verdict.faults;
   const double length = facts.input.timed ? facts.digest.end.seconds() : 0;
   const auto of_load = std::ranges::count(facts.digest.operations, true, &DigestOperation::of_load);
-  std::string html = "<dl class=\"figures\">";
-  html += figure(
+  Html html = figure(
       "operations", "Operations", count_words(ops.invoked),
       length > 0 ? fmt::format("{} a second",
                                count_words(static_cast<std::uint64_t>(static_cast<double>(of_load) / length)))
@@ -184,126 +181,132 @@ std::string figures(const ReportFacts& facts) {
   html += figure("faults-verified", "took effect", count_words(faults.took_effect()), "verified by a probe");
   html += figure("faults-healed", "healed", count_words(faults.healed), "verified by a probe");
   if (facts.input.timed) html += figure("duration", "Duration", length_words(facts.digest.end), "");
-  return html + "</dl>";
+  return markup(R"(<dl class="figures">{}</dl>)", html);
 }
 
-std::string version_html(const RunInfo& info, const std::string& program) {
+std::string version_words(const RunInfo& info, const std::string& program) {
   const auto version = info.versions.find(program);
-  return version == info.versions.end() ? "" : escape_html(version->second);
+  return version == info.versions.end() ? "" : version->second;
 }
 
 /// A random plan sets dozens of options, and would push the picture off the first screen.
-std::string options_html(const ReportFacts& facts) {
+Html options_html(const ReportFacts& facts) {
   constexpr std::size_t kCharactersMax = 110;
   std::vector<std::string> settings;
   for (const auto& [name, value] : facts.input.options) settings.push_back(name + "=" + value);
   const std::string all = printable(fmt::format("{}", fmt::join(settings, ", ")));
   const std::string shown = clip(all, kCharactersMax);
-  if (shown == all || facts.input.plan_text.empty()) return escape_html(all);
-  return fmt::format(R"({} <a href="#plan">all {}</a>)", escape_html(shown), settings.size());
+  if (shown == all || facts.input.plan_text.empty()) return Content(all);
+  return markup(R"({} <a href="#plan">all {}</a>)", shown, settings.size());
 }
 
-std::string player_link(const ReportFacts& facts) {
-  if (std::ranges::count(facts.input.files, kPlayerFile) == 0) return "";
-  return fmt::format(R"(<a href="./{}{}"><strong>▶ Watch step by step</strong></a>)", kPlayerFile,
-                     facts.verdict.verdict == RunVerdict::kInvalid ? "#violation" : "");
+Html player_link(const ReportFacts& facts) {
+  if (std::ranges::count(facts.input.files, kPlayerFile) == 0) return {};
+  return markup(R"(<a href="./{}{}"><strong>▶ Watch step by step</strong></a>)", kPlayerFile,
+                facts.verdict.verdict == RunVerdict::kInvalid ? "#violation" : "");
 }
 
 /// What was tested. Nothing for the history of another tool.
-std::string system_html(const ReportFacts& facts) {
+Html system_html(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
-  if (info.environment.empty()) return "";
-  return R"(<dl class="system">)" + definition_html("Player", player_link(facts), "player") +
-         definition_html("System", escape_html(info.protocol), "protocol") +
-         definition_html("Version", version_html(info, info.protocol), "version") +
-         definition_html("Nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes), "nodes") +
-         definition_html("Workload", escape_html(info.workload), "workload") +
-         definition_html("Environment", escape_html(info.environment), "environment") +
-         definition_html("Ordeal", version_html(info, "ordeal"), "ordeal-version") +
-         definition_html("Options", options_html(facts), "options") + "</dl>";
+  if (info.environment.empty()) return {};
+  return markup(R"(<dl class="system">{}</dl>)",
+                definition_html("Player", player_link(facts), "player") +
+                    definition_html("System", info.protocol, "protocol") +
+                    definition_html("Version", version_words(info, info.protocol), "version") +
+                    definition_html("Nodes", info.nodes == 0 ? "" : fmt::format("{}", info.nodes), "nodes") +
+                    definition_html("Workload", info.workload, "workload") +
+                    definition_html("Environment", info.environment, "environment") +
+                    definition_html("Ordeal", version_words(info, "ordeal"), "ordeal-version") +
+                    definition_html("Options", options_html(facts), "options"));
 }
 
-std::string identity(const ReportFacts& facts) {
+/// As logs write a time: "2026-11-25T06:22:55.120Z".
+std::string millisecond_text(WallTime time) {
+  std::string text = to_iso_text(time);
+  return text.insert(text.size() - 1, fmt::format(".{:03}", time.ns() / 1'000'000 % 1000));
+}
+
+Html identity(const ReportFacts& facts) {
   const RunInfo& info = facts.input.info;
   const bool ours = !info.environment.empty();
-  std::string html = "<dl class=\"identity\">";
-  html += definition_html(ours ? "Plan" : "History", escape_html(info.name), "plan-name");
+  Html html = definition_html(ours ? "Plan" : "History", info.name, "plan-name");
   html += definition_html("Seed", ours ? fmt::format("{}", info.seed) : "", "seed");
   html += definition_html("Nodes", ours || info.nodes == 0 ? "" : fmt::format("{}", info.nodes), "nodes");
-  html += definition_html("Started", ours ? to_iso_text(info.started) : "", "started") + "</dl>";
+  html += definition_html("Started", ours ? to_iso_text(info.started) : "", "started");
+  if (const std::optional<WallTime>& zero = facts.input.logs.zero)
+    html += definition_html("Second 0 of this report", millisecond_text(*zero), "time-zero");
   const auto command = [](std::string_view label, std::string_view id,
                           const std::vector<std::string>& words) {
-    if (words.empty()) return std::string();
-    return fmt::format(R"(<p class="repeat"><span>{}</span><code data-testid="{}">{}</code></p>)", label, id,
-                       escape_html(command_words(words)));
+    if (words.empty()) return Html();
+    return markup(R"(<p class="repeat"><span>{}</span><code data-testid="{}">{}</code></p>)", label, id,
+                  command_words(words));
   };
-  return html + command("Run it again", "repeat", info.repeat) +
+  return markup(R"(<dl class="identity">{}</dl>)", html) + command("Run it again", "repeat", info.repeat) +
          command("Open a shell before it", "inspect", info.inspect);
 }
 
-std::string plants(const ReportFacts& facts) {
-  std::string html;
+Html plants(const ReportFacts& facts) {
+  Html html;
   for (const std::string& plant : facts.input.info.plants) {
     const auto known = facts.input.plant_texts.find(plant);
-    const std::string text = known == facts.input.plant_texts.end()
-                                 ? "<code>ordeal list bugs</code> describes it"
-                                 : escape_html(known->second);
-    html += fmt::format(
+    const Html text = known == facts.input.plant_texts.end()
+                          ? markup("<code>ordeal list bugs</code> describes it")
+                          : Content(known->second);
+    html += markup(
         R"(<p class="notice" data-testid="plants"><strong>Planted bug {} is switched on:</strong> {}{}</p>)",
-        escape_html(plant), text, text.ends_with('.') ? "" : ".");
+        plant, text, text.source().ends_with('.') ? "" : ".");
   }
   return html;
 }
 
-std::string known_notice(const ReportFacts& facts) {
+Html known_notice(const ReportFacts& facts) {
   const std::string words = known_words(facts.verdict);
-  return words.empty() ? ""
-                       : fmt::format(R"(<p class="notice" data-testid="known">{}</p>)", escape_html(words));
+  return words.empty() ? Html() : markup(R"(<p class="notice" data-testid="known">{}</p>)", words);
 }
 
-std::string time_note(const ReportFacts& facts) {
-  if (facts.input.time_note.empty()) return "";
-  return fmt::format(R"(<p class="notice" data-testid="time-note">{}</p>)",
-                     escape_html(facts.input.time_note));
+Html time_note(const ReportFacts& facts) {
+  if (facts.input.time_note.empty()) return {};
+  return markup(R"(<p class="notice" data-testid="time-note">{}</p>)", facts.input.time_note);
 }
 
-std::string limits(const ReportFacts& facts) {
-  std::string items =
+Html limits(const ReportFacts& facts) {
+  Html items = markup(
       "<li><strong>Valid</strong> means that the checks found no violation in these operations under "
       "these faults. Another seed may find one.</li>"
       "<li><strong>Invalid</strong> means that at least one check found a violation. One such run is "
       "enough to refute a guarantee.</li>"
       "<li>An <strong>ok</strong> operation took effect, and a <strong>fail</strong> operation did "
       "not. An <strong>info</strong> operation, such as one that timed out, may take effect at any "
-      "time after it was sent, or never. The checks allow both.</li>";
+      "time after it was sent, or never. The checks allow both.</li>");
   bool killed = false;
   for (const FaultRecord& fault : facts.faults) killed = killed || fault.traits().kind == FaultKind::kKill;
   if (killed) {
-    items +=
+    items += markup(
         R"(<li data-testid="not-durability"><strong>A kill tests recovery, not durability.</strong> The )"
         "operating system keeps the unsynced writes of a killed process. To discard them, use the "
-        "<code>power</code> fault.</li>";
+        "<code>power</code> fault.</li>");
   }
-  return "<details class=\"limits\"><summary>What the verdict means</summary><ul>" + items +
-         "</ul></details>";
+  return markup(R"(<details class="limits"><summary>What the verdict means</summary><ul>{}</ul></details>)",
+                items);
 }
 
 }  // namespace
 
-std::string verdict_section(const ReportFacts& facts) {
+Html verdict_section(const ReportFacts& facts) {
   const Words words = words_of(facts);
   const bool is_invalid = facts.verdict.verdict == RunVerdict::kInvalid;
   return verdict_banner(
       to_text(facts.verdict.verdict), words.mark, words.name,
       says(facts, words.says) + deciding_why(facts) + vacuous_reasons(facts) +
-          (is_invalid ? "" : unchecked_list(facts)),
+          (is_invalid ? Html() : unchecked_list(facts)),
       known_notice(facts) + plants(facts) + time_note(facts) + gray_notice(facts) + system_html(facts));
 }
 
 SectionContent summary_section(const ReportFacts& facts) {
   // Under the headline, the list would push the picture of the violation off the first screen.
-  const std::string unchecked =
-      facts.verdict.verdict == RunVerdict::kInvalid ? log_quotes(facts) + unchecked_list(facts) : "";
+  const Html unchecked =
+      facts.verdict.verdict == RunVerdict::kInvalid ? log_quotes(facts) + unchecked_list(facts) : Html();
   return {"Summary", figures(facts) + identity(facts) + excused_list(facts) + unchecked + limits(facts)};
 }
 

@@ -193,6 +193,11 @@ std::vector<Subject> witnesses_of(const VerdictRecord& verdict, const std::optio
   return all;
 }
 
+Html logs_link(const ReportFacts& facts) {
+  if (facts.input.logs.logs.empty() || !facts.verdict.headline.offending) return {};
+  return markup(R"(<p><a href="#timeline" id="to-logs">Show the nodes' logs of that moment</a></p>)");
+}
+
 std::string key_words(const Witness& witness) {
   return witness.key.is_nil() ? "" : " on key " + value_words(witness.key);
 }
@@ -219,19 +224,17 @@ SectionContent violation_section(const ReportFacts& facts) {
   const std::vector<Subject> all = witnesses_of(facts.verdict, told);
   if (all.empty()) return {};
   const auto draw = [&](std::size_t i) {
-    return violation_html(facts.input.history, *all[i].witness, facts.faults, facts.input.info.nodes, i,
-                          facts.input.timed);
+    return Html::trusted(violation_html(facts.input.history, *all[i].witness, facts.faults,
+                                        facts.input.info.nodes, i, facts.input.timed));
   };
-  std::string html = draw(0);
-  if (all.size() > 1) {
-    html += fmt::format(R"(<details data-testid="more-violations"><summary>{}</summary>)",
-                        count_words(all.size() - 1, "more counterexample", "more counterexamples"));
-    for (std::size_t i = 1; i < all.size(); ++i) {
-      html += fmt::format("<h3>Violation{} ({})</h3>{}", escape_html(key_words(*all[i].witness)),
-                          escape_html(all[i].finding->checker), draw(i));
-    }
-    html += "</details>";
-  }
+  Html html = draw(0) + logs_link(facts);
+  Html more;
+  for (std::size_t i = 1; i < all.size(); ++i)
+    more +=
+        markup("<h3>Violation{} ({})</h3>{}", key_words(*all[i].witness), all[i].finding->checker, draw(i));
+  if (!more.empty())
+    html += markup(R"(<details data-testid="more-violations"><summary>{}</summary>{}</details>)",
+                   count_words(all.size() - 1, "more counterexample", "more counterexamples"), more);
   return {"Violation" + key_words(*all.front().witness), html};
 }
 

@@ -14,32 +14,35 @@
 namespace ordeal::compare {
 namespace {
 
-using svg::escape_html;
+using report::Cells;
+using report::Content;
+using report::Html;
+using report::markup;
 
-std::string entry_html(const Entry& entry, double bar_max) {
+Html entry_html(const Entry& entry, double bar_max) {
   constexpr double kWidth = 100;
   constexpr double kHeight = 6;
-  std::string html =
-      fmt::format("<span{}>{}</span>", entry.is_violation ? R"( class="bad")" : "", escape_html(entry.text));
+  Html html =
+      markup("<span{}>{}</span>", entry.is_violation ? markup(R"( class="bad")") : Html(), entry.text);
   if (!entry.bar) return html;
   const std::string bars = svg::rect(0, 0, kWidth, kHeight, {.classes = "track"}) +
                            svg::rect(0, 0, kWidth * *entry.bar / bar_max, kHeight);
-  return html + svg::picture(kWidth, kHeight, "", bars, {.more = R"(aria-hidden="true")"}, /*scales=*/true);
+  return html + Html::trusted(svg::picture(kWidth, kHeight, "", bars, {.more = R"(aria-hidden="true")"},
+                                           /*scales=*/true));
 }
 
-std::string table_html(const Table& table, const std::vector<MeasuredRun>& runs) {
-  std::vector<std::string> heads = {""};
-  for (const MeasuredRun& run : runs) heads.push_back(escape_html(run.label));
+Html table_html(const Table& table, const std::vector<MeasuredRun>& runs) {
+  Cells heads = {""};
+  for (const MeasuredRun& run : runs) heads.emplace_back(run.label);
   double bar_max = 1;  // All of a share, or one unit of a time.
   for (const Row& row : table.rows) {
     for (const Entry& entry : row.entries) bar_max = std::max(bar_max, entry.bar.value_or(0));
   }
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   for (const Row& row : table.rows) {
-    std::vector<std::string>& cells = rows.emplace_back();
-    cells.push_back(row.differs ? fmt::format("<mark>* {}</mark>", escape_html(row.label))
-                                : escape_html(row.label));
-    for (const Entry& entry : row.entries) cells.push_back(entry_html(entry, bar_max));
+    Cells& cells = rows.emplace_back();
+    cells.emplace_back(row.differs ? markup("<mark>* {}</mark>", row.label) : Content(row.label));
+    for (const Entry& entry : row.entries) cells.emplace_back(entry_html(entry, bar_max));
   }
   return report::cards_table(table.caption, heads, rows, table.id, "cards comparison");
 }
@@ -49,7 +52,7 @@ double peak_rate(const MeasuredRun& run) {
 }
 
 /// Successful requests a second, in front of a numbered band for each round.
-std::string throughput_chart(const MeasuredRun& run, double rate_max) {
+Html throughput_chart(const MeasuredRun& run, double rate_max) {
   constexpr double kLeft = 48;
   constexpr double kRight = 396;
   constexpr double kTop = 16;
@@ -77,44 +80,41 @@ std::string throughput_chart(const MeasuredRun& run, double rate_max) {
   content += svg::text(kLeft - 4, kTop + 8, fmt::format("{:.0f}/s", rate_max), right);
   content += svg::text(kLeft - 4, kBottom, "0", right) + svg::text(kLeft, kBottom + 14, "0 s");
   content += svg::text(kRight, kBottom + 14, fmt::format("{:.0f} s", length), right);
-  return svg::picture(kRight + 4, kBottom + 18, "Successful requests a second of " + run.label, content, {},
-                      /*scales=*/true);
+  return Html::trusted(svg::picture(kRight + 4, kBottom + 18, "Successful requests a second of " + run.label,
+                                    content, {},
+                                    /*scales=*/true));
 }
 
 /// Empty: the run has no report. The link leads to the run itself, because `latest` moves on.
-std::string report_link(const MeasuredRun& run, const std::filesystem::path& page) {
+Html report_link(const MeasuredRun& run, const std::filesystem::path& page) {
   std::error_code error;
   const std::filesystem::path report =
       std::filesystem::canonical(run.folder / report::file_names::kReport, error);
-  if (error) return "";
+  if (error) return {};
   const std::filesystem::path path =
       std::filesystem::relative(report, std::filesystem::absolute(page, error).parent_path(), error);
-  return error ? ""
-               : fmt::format(R"( <a href="./{}">Report</a>)",
-                             os::percent_encode(path.string(), os::Slash::kKeep));
+  return error ? Html()
+               : markup(R"( <a href="./{}">Report</a>)", os::percent_encode(path.string(), os::Slash::kKeep));
 }
 
-std::string runs_html(const std::vector<MeasuredRun>& runs, const std::filesystem::path& page) {
+Html runs_html(const std::vector<MeasuredRun>& runs, const std::filesystem::path& page) {
   double rate_max = 1;
   for (const MeasuredRun& run : runs) rate_max = std::max(rate_max, peak_rate(run));
-  std::string html;
+  Html html;
   for (const MeasuredRun& run : runs) {
-    std::string rounds;
-    for (const report::RoundResult& round : run.rounds)
-      rounds += fmt::format("<li>{}</li>", escape_html(round.name));
+    Html rounds;
+    for (const report::RoundResult& round : run.rounds) rounds += markup("<li>{}</li>", round.name);
     const report::RunInfo& info = run.info;
     const std::string facts =
         fmt::format("{}, workload {}, environment {}, seed {}: {}. {}", info.protocol, info.workload,
                     info.environment, info.seed, to_text(run.stored.verdict), run.stored.headline.text);
-    html += fmt::format(R"(<div class="compared-run"><h3>{}</h3>{}<p class="caption">{}{}</p>)"
-                        "<details><summary>Rounds</summary><ol>{}</ol></details></div>",
-                        escape_html(run.label), throughput_chart(run, rate_max), escape_html(facts),
-                        report_link(run, page), rounds);
+    html += markup(R"(<div class="compared-run"><h3>{}</h3>{}<p class="caption">{}{}</p>)"
+                   "<details><summary>Rounds</summary><ol>{}</ol></details></div>",
+                   run.label, throughput_chart(run, rate_max), facts, report_link(run, page), rounds);
   }
-  return fmt::format(
-      R"(<p class="caption">Successful requests a second. Each band is the fault of a round.</p>)"
-      R"(<div class="columns">{}</div>)",
-      html);
+  return markup(R"(<p class="caption">Successful requests a second. Each band is the fault of a round.</p>)"
+                R"(<div class="columns">{}</div>)",
+                html);
 }
 
 }  // namespace
@@ -124,8 +124,7 @@ std::string comparison_page(const Comparison& comparison, const std::filesystem:
   std::ranges::transform(comparison.runs, labels.begin(), &MeasuredRun::label);
   report::Page page{.title = "Comparison",
                     .heading = fmt::format("Comparison of {}", fmt::join(labels, ", "))};
-  page.summary = fmt::format(R"(<p class="caption why">{}</p>)",
-                             escape_html(fmt::to_string(fmt::join(comparison.notes, " "))));
+  page.summary = markup(R"(<p class="caption why">{}</p>)", fmt::to_string(fmt::join(comparison.notes, " ")));
   for (const Table& table : comparison.tables) {
     const std::string heading(table.heading);
     page.sections.push_back({std::string(table.id), heading, {heading, table_html(table, comparison.runs)}});

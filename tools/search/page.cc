@@ -18,6 +18,8 @@ namespace {
 
 namespace fs = std::filesystem;
 using report::escape_html;
+using report::Html;
+using report::markup;
 using report::SectionContent;
 
 std::string run_links(const Folder& folder, const Record& record) {
@@ -78,14 +80,13 @@ std::string problem_html(const Planner& planner, const Folder& folder, std::size
 }
 
 SectionContent problems_section(const Planner& planner) {
-  std::vector<std::vector<std::string>> rows;
+  std::vector<report::Cells> rows;
   for (const Problem& problem : planner.problems()) {
     const Route& route = problem.main();
     rows.push_back(
-        {fmt::format(R"(<a href="#problem-{0}">Problem {0}</a>)", rows.size() + 1),
-         escape_html(route.sentence()),
-         fmt::format(R"(<span class="tag {}">{}</span> <small>{}</small>)",
-                     route.known ? "unknown" : "invalid", route.known ? "known" : "new", route.repeat_text()),
+        {markup(R"(<a href="#problem-{0}">Problem {0}</a>)", rows.size() + 1), route.sentence(),
+         markup(R"(<span class="tag {}">{}</span> <small>{}</small>)", route.known ? "unknown" : "invalid",
+                route.known ? "known" : "new", route.repeat_text()),
          std::to_string(problem.routes.size())});
   }
   if (rows.empty()) return {};
@@ -94,16 +95,16 @@ SectionContent problems_section(const Planner& planner) {
 }
 
 /// As the verdict of a report, with the first problem that is not known as its headline.
-std::string search_verdict_html(const Planner& planner) {
+Html search_verdict_html(const Planner& planner) {
   const Summary summary = summarise(planner);
   const std::vector<Problem>& problems = planner.problems();
   const auto first = std::ranges::find_if(problems, [](const Problem& each) { return !each.main().known; });
   const std::string conclusion = summary.conclusion();
   if (first != problems.end())
-    return report::verdict_banner("invalid", "✗", plural(summary.problems - summary.known, "problem"),
-                                  fmt::format(R"(<p class="says">{}</p><p class="why">{}</p>)",
-                                              escape_html(first->main().sentence()), conclusion));
-  const std::string says = fmt::format(R"(<p class="says">{}</p>)", conclusion);
+    return report::verdict_banner(
+        "invalid", "✗", plural(summary.problems - summary.known, "problem"),
+        markup(R"(<p class="says">{}</p><p class="why">{}</p>)", first->main().sentence(), conclusion));
+  const Html says = markup(R"(<p class="says">{}</p>)", conclusion);
   if (!summary.shortfall().empty()) return report::verdict_banner("vacuous", "∅", "Too little tested", says);
   return report::verdict_banner("valid", "✓", problems.empty() ? "No problem" : "Nothing new", says);
 }
@@ -245,18 +246,21 @@ std::string render_search_page(const Heading& heading, const Planner& planner, c
   page.sections.push_back({"problems", "Problems", problems_section(planner)});
   for (std::size_t i = 0; i < planner.problems().size(); ++i) {
     const std::string name = fmt::format("Problem {}", i + 1);
-    page.sections.push_back(
-        {fmt::format("problem-{}", i + 1), name, {name, problem_html(planner, folder, i, heading.flags)}});
+    page.sections.push_back({fmt::format("problem-{}", i + 1),
+                             name,
+                             {name, Html::trusted(problem_html(planner, folder, i, heading.flags))}});
   }
   if (const std::string html = unsearched_html(heading, planner, folder); !html.empty())
-    page.sections.push_back({"unchecked", "Not checked", {"Not checked", html}});
+    page.sections.push_back({"unchecked", "Not checked", {"Not checked", Html::trusted(html)}});
   if (const std::string html = stops_html(planner); !html.empty())
-    page.sections.push_back({"stops", "Stops on purpose", {"Stops on purpose", html}});
+    page.sections.push_back({"stops", "Stops on purpose", {"Stops on purpose", Html::trusted(html)}});
   if (!planner.catalogue().entries().empty())
-    page.sections.push_back({"points", "Points", {"Points", points_html(planner) + curve_html(planner)}});
-  page.sections.push_back({"methods", "Methods", {"Methods", methods_html(planner)}});
+    page.sections.push_back(
+        {"points", "Points", {"Points", Html::trusted(points_html(planner) + curve_html(planner))}});
+  page.sections.push_back({"methods", "Methods", {"Methods", Html::trusted(methods_html(planner))}});
   if (const std::string html = unproven_html(planner, folder); !html.empty())
-    page.sections.push_back({"unproven", "Without a verdict", {"Runs and faults that proved nothing", html}});
+    page.sections.push_back(
+        {"unproven", "Without a verdict", {"Runs and faults that proved nothing", Html::trusted(html)}});
   return report::render_page(page);
 }
 

@@ -1,10 +1,10 @@
 #include "tools/serve/browse.h"
 
-#include "controller/report/assets.h"
 #include "controller/report/page.h"
 #include "controller/store/live.h"
 #include "os/files.h"
 #include "os/percent.h"
+#include "tools/compare/page.h"
 #include "tools/serve/pages.h"
 #include "tools/serve/run_views.h"
 
@@ -18,10 +18,11 @@
 namespace ordeal::report {
 namespace {
 
+// Each page has a policy of its own too, which names its scripts and styles by their hashes.
 constexpr std::string_view kPagePolicy =
-    "default-src 'none'; style-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
-// A report brings a policy of its own that names its scripts; as a document it gets no origin, hence no way
-// back here.
+    "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src 'self'; "
+    "form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+// A stored page may have been copied from anywhere. It gets no origin, hence no way back here.
 constexpr std::string_view kReportPolicy =
     "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; base-uri 'none'; form-action "
     "'none'; "
@@ -41,8 +42,10 @@ BrowseResponse response(int status, std::string_view type, std::string_view poli
   return result;
 }
 
+constexpr std::string_view kHtmlType = "text/html; charset=utf-8";
+
 BrowseResponse html(int status, std::string body) {
-  return response(status, "text/html; charset=utf-8", kPagePolicy, std::move(body));
+  return response(status, kHtmlType, kPagePolicy, with_link_to_runs(std::move(body)));
 }
 
 BrowseResponse failure(int status, std::string_view message) {
@@ -70,6 +73,7 @@ std::string_view content_type(std::string_view name) {
 }
 
 int status_of(const Error& error) {
+  if (error.code == ErrorCode::kInvalidArgument) return 400;
   return error.code == ErrorCode::kNotFound ? 404 : 500;
 }
 
@@ -78,24 +82,38 @@ BrowseResponse file(const std::filesystem::path& folder, const std::vector<std::
                     bool is_page) {
   std::unique_ptr<OpenFile> opened = open_below(folder, parts);
   if (opened == nullptr) return failure(404, "file not found in this run");
-  BrowseResponse result = is_page ? response(200, "text/html; charset=utf-8", kReportPolicy, "")
+  BrowseResponse result = is_page ? response(200, kHtmlType, kReportPolicy, "")
                                   : response(200, content_type(parts.back()), kFilePolicy, "");
   result.file = std::move(opened);
   return result;
 }
 
-BrowseResponse comparison(const Store& store, const std::optional<RunEntry>& previous,
-                          const RunEntry& entry) {
-  if (!previous) return failure(404, "the store has no earlier run of this system");
-  Result<std::string> page = comparison_with(store, *previous, entry);
-  if (!page.ok()) return failure(status_of(page.error()), page.error().message);
-  return response(200, "text/html; charset=utf-8", kReportPolicy, *std::move(page));
+bool is_page_of_run(std::string_view name) {
+  return name == file_names::kReport || name == kPlayerFile || name == compare::kComparisonFile;
+}
+
+/// A stored page does not know that it is served, so its way back is added here.
+BrowseResponse with_way_back(BrowseResponse response) {
+  constexpr std::uint64_t kBytesMax = std::uint64_t{64} << 20U;
+  if (!response.file || response.header("Content-Type") != kHtmlType || response.file->bytes() > kBytesMax)
+    return response;
+  if (std::optional<std::string> page = response.file->read()) {
+    response.body = with_link_to_runs(*std::move(page));
+    response.file.reset();
+  }
+  return response;
 }
 
 }  // namespace
 
 OpenFile::~OpenFile() {
   if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+std::optional<std::string> OpenFile::read() const {
+  std::string text(bytes_, '\0');
+  const ssize_t size = ::pread(descriptor_, text.data(), text.size(), 0);
+  return size == std::ssize(text) ? std::optional(std::move(text)) : std::nullopt;
 }
 
 std::string_view BrowseResponse::header(std::string_view name) const {
@@ -166,17 +184,16 @@ BrowseResponse Browser::route(const BrowseRequest& request, WallTime now) const 
   if (!parts) return failure(400, "this path is not allowed");
   if (*parts == std::vector<std::string>{"metrics"}) return metrics(request.method == "HEAD", now);
   if (only_metrics_) return text_response(404, "only /metrics is served here\n");
-  if (parts->empty()) return list(target.substr(std::min(mark + 1, target.size())), now);
+  const std::string_view query = target.substr(std::min(mark + 1, target.size()));
+  if (parts->empty()) return list(query, now);
+  if (path == kComparePath) return comparison(query, now);
   const std::string& first = parts->front();
-  if (first == "runs" && parts->size() >= 3) return run(*parts, path.back() == '/', now);
+  if (first == "runs" && parts->size() >= 3) return with_way_back(run(*parts, path.back() == '/', now));
   if (first == "files" && (parts->size() == 1 || parts->size() > 3)) return download(*parts, now);
   if (parts->size() > 1) return failure(404, "page not found");
   if (first == "latest") return latest(now);
   if (first == "healthz") return text_response(200, "ok\n");
-  if (first == "style.css") {
-    const std::string text = std::string(assets::report_css.text) + std::string(assets::serve_css.text);
-    return response(200, "text/css; charset=utf-8", kFilePolicy, text);
-  }
+
   return failure(404, "page not found");
 }
 
@@ -187,6 +204,11 @@ BrowseResponse Browser::list(std::string_view query, WallTime now) const {
   const RunQuery wanted = parse_run_query(query);
   return html(200, list_page(select_runs(std::move(runs).value(), wanted), total, wanted,
                              list_result_pages(store_.root())));
+}
+
+BrowseResponse Browser::comparison(std::string_view query, WallTime now) const {
+  Result<std::string> page = comparison_of(store_, parse_run_query(query).chosen, now);
+  return page.ok() ? html(200, *std::move(page)) : failure(status_of(page.error()), page.error().message);
 }
 
 BrowseResponse Browser::latest(WallTime now) const {
@@ -206,16 +228,13 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
   if (!entry.ok()) return failure(status_of(entry.error()), "run not found");
   const std::filesystem::path path = store.path_of(*entry);
   const std::vector<std::string> inner(below.begin() + static_cast<std::ptrdiff_t>(kept + 2), below.end());
-  const bool compares = inner == std::vector<std::string>{kPreviousRunPage};
   const std::optional<RunEntry> previous =
-      inner.empty() || compares ? find_previous_run(store, *entry, now) : std::nullopt;
-  if (compares) return comparison(store, previous, *entry);
+      inner.empty() && kept == 0 ? find_previous_run(store, *entry, now) : std::nullopt;
   entry->id.insert(0, prefix);
   // A search's page links to folders of a run. The run's page lists their files.
   const bool is_folder = inner.size() == 1 && is_plain_directory(path / inner[0]);
   if (!inner.empty() && !(kept > 0 && is_folder))
-    return file(path, inner,
-                inner.size() == 1 && (inner[0] == file_names::kReport || inner[0] == kPlayerFile));
+    return file(path, inner, inner.size() == 1 && is_page_of_run(inner[0]));
   // Links on the page and in the report are relative to the run's directory.
   if (!slash_at_end || is_folder)
     return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
@@ -224,9 +243,9 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
     const Result<std::string> text = os::read_file(path / file_names::kLive);
     Result<LiveRecord> record = text.ok() ? parse_live(*text) : Result<LiveRecord>(text.error());
     if (record.ok()) live = *std::move(record);
+    if (std::optional<std::string> so_far = report_so_far(path, *entry, live))
+      return html(200, *std::move(so_far));
   }
-  if (std::optional<std::string> so_far = live ? report_so_far(path, *entry, *live) : std::nullopt)
-    return response(200, "text/html; charset=utf-8", kReportPolicy, *std::move(so_far));
   return html(200, run_page(*entry, list_files(path), live, previous));
 }
 

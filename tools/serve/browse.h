@@ -33,6 +33,8 @@ class OpenFile {
   OpenFile& operator=(const OpenFile&) = delete;
   ~OpenFile();
 
+  /// None: it cannot be read to its end.
+  [[nodiscard]] std::optional<std::string> read() const;
   /// Hands the descriptor over; the caller closes it.
   [[nodiscard]] int release() { return std::exchange(descriptor_, -1); }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
@@ -77,6 +79,7 @@ class Browser {
  private:
   [[nodiscard]] BrowseResponse route(const BrowseRequest& request, WallTime now) const;
   [[nodiscard]] BrowseResponse list(std::string_view query, WallTime now) const;
+  [[nodiscard]] BrowseResponse comparison(std::string_view query, WallTime now) const;
   [[nodiscard]] BrowseResponse latest(WallTime now) const;
   [[nodiscard]] BrowseResponse run(const std::vector<std::string>& parts, bool slash_at_end,
                                    WallTime now) const;

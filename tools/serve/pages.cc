@@ -7,6 +7,7 @@
 #include "controller/store/live.h"
 #include "controller/timeline/wording.h"
 #include "os/percent.h"
+#include "tools/compare/page.h"
 #include "tools/serve/run_views.h"
 
 #include <fmt/format.h>
@@ -19,20 +20,21 @@
 namespace ordeal::report {
 namespace {
 
-/// `refresh`: seconds after which the browser asks again; 0: never.
-std::string page(std::string_view title, int refresh, std::string_view body) {
-  return fmt::format(
-      R"(<!DOCTYPE html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">{}<title>{} – Ordeal</title><link rel="stylesheet" href="/style.css"></head>
-<body><header><p class="brand"><a href="/">Ordeal</a></p><h1>{}</h1></header><main>{}</main></body></html>
-)",
-      refresh > 0 ? fmt::format(R"(<meta http-equiv="refresh" content="{}">)", refresh) : "", title, title,
-      body);
+constexpr int kListRefreshSeconds = 3;
+constexpr int kRunRefreshSeconds = 1;
+
+/// `refresh_seconds` is as in Page.
+std::string page(const std::string& title, int refresh_seconds, Html body) {
+  return render_page({.title = title,
+                      .heading = title,
+                      .summary = std::move(body),
+                      .extra_styles = {&assets::serve_css},
+                      .has_server = true,
+                      .refresh_seconds = refresh_seconds});
 }
 
-std::string tag(std::string_view outcome) {
-  return fmt::format(R"(<span class="tag {0}">{0}</span>)", outcome);
+Html tag(std::string_view outcome) {
+  return markup(R"(<span class="tag {0}">{0}</span>)", outcome);
 }
 
 std::string run_url(const RunEntry& entry) {
@@ -41,105 +43,106 @@ std::string run_url(const RunEntry& entry) {
 
 std::string started_words(const RunEntry& entry) {
   if (entry.info) return to_iso_text(entry.info->started);
-  return escape_html(entry.id.substr(entry.id.find('/') + 1));
+  return entry.id.substr(entry.id.find('/') + 1);
 }
 
 std::string where_it_ran(const RunInfo& info) {
-  if (info.environment.empty()) return "";
-  return info.is_simulated() ? "simulator" : fmt::format("real ({})", escape_html(info.environment));
+  if (info.environment.empty()) return {};
+  return info.is_simulated() ? "simulator" : fmt::format("real ({})", info.environment);
 }
 
-std::string row(const RunEntry& entry) {
-  const std::string name =
-      escape_html(entry.info ? entry.info->name : entry.id.substr(0, entry.id.find('/')));
-  const std::string kind = entry.verdict && !entry.verdict->headline.kind.empty()
-                               ? fmt::format(" <small>{}</small>", escape_html(entry.verdict->headline.kind))
-                               : "";
-  std::string html = "<tr data-testid=\"run\">" + table_cell("Verdict", tag(outcome_word(entry)) + kind) +
-                     table_cell("Name", fmt::format(R"(<a href="{}">{}</a>)", escape_html(run_url(entry)),
-                                                    name.empty() ? "(no name)" : name)) +
-                     table_cell("Started", started_words(entry));
+Html row(const RunEntry& entry, bool is_chosen) {
+  const std::string name = entry.info ? entry.info->name : entry.id.substr(0, entry.id.find('/'));
+  const std::optional<VerdictRecord>& verdict = entry.verdict;
+  const Html kind = verdict && !verdict->headline.kind.empty()
+                        ? markup(" <small>{}</small>", verdict->headline.kind)
+                        : Html();
+  const Html choice = markup(R"(<input type="checkbox" name="run" value="{0}" aria-label="Compare {0}"{1}>)",
+                             entry.id, is_chosen ? " checked" : "");
+  Html html = table_cell("Compare", verdict ? choice : Html());
+  html += table_cell("Verdict", tag(outcome_word(entry)) + kind);
+  html +=
+      table_cell("Name", markup(R"(<a href="{}">{}</a>)", run_url(entry), name.empty() ? "(no name)" : name));
+  html += table_cell("Started", started_words(entry));
   html += table_cell("Environment", entry.info ? where_it_ran(*entry.info) : "");
-  html += table_cell("Protocol", entry.info ? escape_html(entry.info->protocol) : "");
+  html += table_cell("Protocol", entry.info ? entry.info->protocol : "");
   html += table_cell("Seed", entry.info ? fmt::format("{}", entry.info->seed) : "");
-  html += table_cell("Duration", entry.verdict ? length_words(entry.verdict->length) : "");
-  html += table_cell("Operations", entry.verdict ? count_words(entry.verdict->operations.invoked) : "");
-  html += table_cell("Faults", entry.verdict ? fmt::format("{} of {}", entry.verdict->faults.verified,
-                                                           entry.verdict->faults.asked)
-                                             : "");
-  return html + "</tr>";
+  html += table_cell("Duration", verdict ? length_words(verdict->length) : "");
+  html += table_cell("Operations", verdict ? count_words(verdict->operations.invoked) : "");
+  html += table_cell(
+      "Faults", verdict ? fmt::format("{} of {}", verdict->faults.took_effect(), verdict->faults.asked) : "");
+  // By its id, a row keeps its tick when new runs come above it.
+  return markup(R"(<tr data-testid="run" id="run-{}">{}</tr>)",
+                os::percent_encode(entry.id, os::Slash::kKeep), html);
 }
 
 /// A column's head: a link that sorts by it, or turns the order round.
-std::string head(const RunQuery& query, RunOrder order, std::string_view name) {
+Html head(const RunQuery& query, RunOrder order, std::string_view name) {
   RunQuery next = query;
   const bool current = query.order == order;
   next.order = order;
   next.descending = current ? !query.descending : order != RunOrder::kName;
   next.page = 1;
-  const std::string_view sorted = !current           ? ""
-                                  : query.descending ? R"( aria-sort="descending")"
-                                                     : R"( aria-sort="ascending")";
+  const Html sorted =
+      current ? markup(R"( aria-sort="{}")", query.descending ? "descending" : "ascending") : Html();
   const std::string_view arrow = !current ? "" : query.descending ? " ↓" : " ↑";
-  return fmt::format(R"(<th scope="col"{}><a href="/?{}">{}{}</a></th>)", sorted,
-                     escape_html(print_run_query(next)), name, arrow);
+  return markup(R"(<th scope="col"{}><a href="/?{}">{}{}</a></th>)", sorted, print_run_query(next), name,
+                arrow);
 }
 
-std::string search_form(const RunQuery& query) {
-  std::string hidden;
+Html list_controls(const RunQuery& query) {
+  Html hidden;
   if (query.order != RunOrder::kTime)
-    hidden += fmt::format(R"(<input type="hidden" name="sort" value="{}">)", to_text(query.order));
-  if (!query.descending) hidden += R"(<input type="hidden" name="order" value="asc">)";
-  return fmt::format(
-      R"(<form method="get" action="/" role="search"><label for="q">Search</label><input id="q" type="search" name="q" value="{}" )"
-      R"(placeholder="name, verdict, protocol, seed=42">{}<button type="submit">Search</button></form>)",
-      escape_html(query.text), hidden);
+    hidden += markup(R"(<input type="hidden" name="sort" value="{}">)", to_text(query.order));
+  if (!query.descending) hidden += markup(R"(<input type="hidden" name="order" value="asc">)");
+  return markup(
+      R"(<div class="search" role="search"><label for="q">Search</label><input id="q" type="search" name="q" value="{}" )"
+      R"(placeholder="name, verdict, violation, date, seed=42">{}<button type="submit">Search</button>)"
+      R"(<button type="submit" id="compare" formaction="{}">Compare the ticked runs</button></div>)",
+      query.text, hidden, kComparePath);
 }
 
-std::string page_links(const RunQuery& query, std::size_t pages) {
-  if (pages <= 1) return "";
+Html page_links(const RunQuery& query, std::size_t pages) {
+  if (pages <= 1) return {};
   const auto link = [&](std::size_t number, std::string_view name) {
     RunQuery other = query;
     other.page = number;
-    return fmt::format(R"(<a href="/?{}">{}</a> )", escape_html(print_run_query(other)), name);
+    return markup(R"(<a href="/?{}">{}</a> )", print_run_query(other), name);
   };
-  std::string html = R"(<nav aria-label="Pages">)";
+  Html html;
   if (query.page > 1) html += link(query.page - 1, "← newer page");
-  html += fmt::format("page {} of {} ", query.page, pages);
+  html += markup("page {} of {} ", query.page, pages);
   if (query.page < pages) html += link(query.page + 1, "next page →");
-  return html + "</nav>";
+  return markup(R"(<nav aria-label="Pages">{}</nav>)", html);
 }
 
 /// A long list starts closed, so that the runs stay on the first screen.
-std::string results_html(const std::vector<ResultPage>& results) {
+Html results_html(const std::vector<ResultPage>& results) {
   constexpr std::size_t kOpenMax = 8;
-  if (results.empty()) return "";
-  std::string items;
+  if (results.empty()) return {};
+  Html items;
   for (const ResultPage& result : results) {
     const auto written = std::chrono::file_clock::to_sys(result.written).time_since_epoch();
-    items +=
-        fmt::format(R"(<li>{}: <a href="/runs/{}">{}</a> <small>{}</small></li>)", result.kind,
-                    escape_html(os::percent_encode(result.path, os::Slash::kKeep)), escape_html(result.name),
+    items += markup(R"(<li>{}: <a href="/runs/{}">{}</a> <small>{}</small></li>)", result.kind,
+                    os::percent_encode(result.path, os::Slash::kKeep), result.name,
                     to_iso_text(WallTime(std::chrono::nanoseconds(written).count())));
   }
-  return fmt::format(
-      "<section><details{}><summary>Experiments and searches ({})</summary><ul>{}</ul></details></section>",
+  return markup(
+      R"(<section id="results"><details{}><summary>Experiments, searches and tours ({})</summary><ul>{}</ul></details></section>)",
       results.size() <= kOpenMax ? " open" : "", results.size(), items);
 }
 
-std::string live_html(const LiveRecord& record) {
+Html live_html(const LiveRecord& record) {
   const RunProgress& live = record.progress;
-  std::string says =
-      fmt::format(R"(<p class="says">Running: {}{}. {}</p>)", to_text(live.phase),
-                  live.left ? fmt::format(", {} left", time_left_words(*live.left)) : "",
-                  live.faults_in_force.empty()
-                      ? "No fault is active."
-                      : escape_html(fmt::format("Active: {}.", fmt::join(live.faults_in_force, "; "))));
+  Html says = markup(R"(<p class="says">Running: {}{}. {}</p>)", to_text(live.phase),
+                     live.left ? fmt::format(", {} left", time_left_words(*live.left)) : "",
+                     live.faults_in_force.empty()
+                         ? "No fault is active."
+                         : fmt::format("Active: {}.", fmt::join(live.faults_in_force, "; ")));
   if (!record.violation.empty())
-    says += fmt::format(R"(<p class="bad" data-testid="violation">Violation at {}</p>)",
-                        escape_html(record.violation));
-  const std::string counts =
-      R"(<dl class="system" data-testid="live">)" + definition_html("Elapsed", length_words(live.elapsed)) +
+    says += markup(R"(<p class="bad" data-testid="violation">Violation at {}</p>)", record.violation);
+  const Html counts =
+      definition_html("Elapsed", length_words(live.elapsed)) +
       definition_html("Operations", count_words(live.invoked)) + definition_html("ok", count_words(live.ok)) +
       definition_html("fail", failure_words(live.fail, live.mismatch)) +
       definition_html("info", count_words(live.info)) + definition_html("open", count_words(live.open)) +
@@ -147,60 +150,102 @@ std::string live_html(const LiveRecord& record) {
                                     ? ""
                                     : fmt::format("{}, term {}", node_name(live.leader), live.term)) +
       definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", live.faults_asked,
-                                            live.faults_verified, live.faults_healed)) +
-      "</dl>";
-  return verdict_banner("unknown", "…", "Running", says + R"(<p class="why">This page refreshes itself.</p>)",
-                        counts);
+                                            live.faults_verified, live.faults_healed));
+  return verdict_banner("unknown", "…", "Running",
+                        says + markup(R"(<p class="why">This page updates itself.</p>)"),
+                        markup(R"(<dl class="system" data-testid="live">{}</dl>)", counts));
 }
 
-std::string verdict_html(const VerdictRecord& verdict) {
-  std::string reasons;
-  for (const VacuousReason& reason : verdict.vacuous) reasons += "<li>" + escape_html(reason.text) + "</li>";
+bool has_file(const std::vector<RunFile>& files, std::string_view name) {
+  return std::ranges::any_of(files, [&](const RunFile& file) { return file.path == name && file.bytes > 0; });
+}
+
+/// A run says nothing of itself before its nodes are up, and after they have stopped.
+Html progress_html(const std::vector<RunFile>& files, const std::optional<LiveRecord>& live) {
+  if (live) return live_html(*live);
+  const bool has_begun = has_file(files, file_names::kHistory);
+  return verdict_banner("unknown", "…", has_begun ? "Checking" : "Starting",
+                        markup(R"(<p class="says">{}</p><p class="why">This page updates itself.</p>)",
+                               has_begun ? "Ordeal is checking the history." : "The nodes are starting."));
+}
+
+Html verdict_html(const VerdictRecord& verdict) {
+  Html reasons;
+  for (const VacuousReason& reason : verdict.vacuous) reasons += markup("<li>{}</li>", reason.text);
   for (const Finding& finding : verdict.findings) {
-    reasons += fmt::format("<li>{} {}: {}</li>", tag(to_text(finding.verdict)), escape_html(finding.checker),
-                           escape_html(finding.why));
+    reasons += markup("<li>{} {}: {}</li>", tag(to_text(finding.verdict)), finding.checker, finding.why);
   }
   const OutcomeCounts& ops = verdict.operations;
-  const std::string headline = verdict.headline.text.empty()
-                                   ? ""
-                                   : fmt::format(R"(<p class="says" data-testid="headline">{}</p>)",
-                                                 escape_html(verdict.headline.text));
+  const Html headline =
+      verdict.headline.text.empty()
+          ? Html()
+          : markup(R"(<p class="says" data-testid="headline">{}</p>)", verdict.headline.text);
   const std::string known = known_words(verdict);
-  return headline + (known.empty() ? "" : R"(<p class="notice">)" + escape_html(known) + "</p>") +
-         R"(<dl class="identity">)" + definition_html("Duration", length_words(verdict.length)) +
-         definition_html("Operations", count_words(ops.invoked)) +
-         definition_html("ok", count_words(ops.ok)) + definition_html("fail", count_words(ops.fail)) +
-         definition_html("info", count_words(ops.info + ops.open)) +
-         definition_html("Faults",
-                         fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
-                                     verdict.faults.took_effect(), verdict.faults.healed)) +
-         definition_html("Exit code", fmt::format("{}", verdict.exit_code)) + "</dl><ul>" + reasons + "</ul>";
+  const Html figures =
+      definition_html("Duration", length_words(verdict.length)) +
+      definition_html("Operations", count_words(ops.invoked)) + definition_html("ok", count_words(ops.ok)) +
+      definition_html("fail", count_words(ops.fail)) +
+      definition_html("info", count_words(ops.info + ops.open)) +
+      definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
+                                            verdict.faults.took_effect(), verdict.faults.healed)) +
+      definition_html("Exit code", fmt::format("{}", verdict.exit_code));
+  return markup(R"({}{}<dl class="identity">{}</dl><ul>{}</ul>)", headline,
+                known.empty() ? Html() : markup(R"(<p class="notice">{}</p>)", known), figures, reasons);
 }
 
-std::string info_html(const RunInfo& info) {
+Html info_html(const RunInfo& info) {
   const std::string repeat = command_words(info.repeat);
-  return R"(<dl class="identity">)" + definition_html("Plan", escape_html(info.name)) +
-         definition_html("Seed", fmt::format("{}", info.seed)) +
-         definition_html("Protocol", escape_html(info.protocol)) +
-         definition_html("Nodes", fmt::format("{}", info.nodes)) +
-         definition_html("Environment", where_it_ran(info)) +
-         definition_html("Started", to_iso_text(info.started)) +
-         definition_html("Ended", info.ended ? to_iso_text(*info.ended) : "") + "</dl>" +
-         (repeat.empty() ? ""
-                         : fmt::format(R"(<p class="repeat"><span>Run it again</span><code>{}</code></p>)",
-                                       escape_html(repeat)));
+  return markup(R"(<dl class="identity">{}</dl>)",
+                definition_html("Plan", info.name) + definition_html("Seed", fmt::format("{}", info.seed)) +
+                    definition_html("Protocol", info.protocol) +
+                    definition_html("Nodes", fmt::format("{}", info.nodes)) +
+                    definition_html("Environment", where_it_ran(info)) +
+                    definition_html("Started", to_iso_text(info.started)) +
+                    definition_html("Ended", info.ended ? to_iso_text(*info.ended) : "")) +
+         (repeat.empty()
+              ? Html()
+              : markup(R"(<p class="repeat"><span>Run it again</span><code>{}</code></p>)", repeat));
 }
 
-std::string files_html(const RunEntry& entry, const std::vector<RunFile>& files) {
-  std::string rows;
+Html files_html(const RunEntry& entry, const std::vector<RunFile>& files) {
+  Html rows;
   for (const RunFile& file : files) {
-    rows +=
-        fmt::format(R"(<tr><td><a href="{}{}">{}</a></td><td class="number">{}</td></tr>)",
-                    escape_html(run_url(entry)), escape_html(os::percent_encode(file.path, os::Slash::kKeep)),
-                    escape_html(file.path), bytes_words(file.bytes));
+    rows += markup(R"(<tr><td><a href="{}{}">{}</a></td><td class="number">{}</td></tr>)", run_url(entry),
+                   os::percent_encode(file.path, os::Slash::kKeep), file.path, bytes_words(file.bytes));
   }
-  return R"(<section aria-labelledby="files-h"><h2 id="files-h">Files</h2><table><thead><tr><th scope="col">File</th><th scope="col">Size</th></tr></thead><tbody>)" +
-         rows + "</tbody></table></section>";
+  return markup(
+      R"(<section aria-labelledby="files-h"><h2 id="files-h">Files</h2><table><thead><tr><th scope="col">File</th>)"
+      R"(<th scope="col">Size</th></tr></thead><tbody>{}</tbody></table></section>)",
+      rows);
+}
+
+Html runs_table(const RunQuery& query, const Html& rows) {
+  return markup(
+      R"(<table class="cards"><thead><tr><th scope="col">Compare</th>{}{}{}<th scope="col">Environment</th>)"
+      R"(<th scope="col">Protocol</th><th scope="col">Seed</th>{}{}<th scope="col">Faults</th></tr></thead>)"
+      "<tbody>{}</tbody></table>",
+      head(query, RunOrder::kVerdict, "Verdict"), head(query, RunOrder::kName, "Name"),
+      head(query, RunOrder::kTime, "Started"), head(query, RunOrder::kDuration, "Duration"),
+      head(query, RunOrder::kOperations, "Operations"), rows);
+}
+
+/// The other pages that show the run.
+Html run_links(const RunEntry& entry, const std::vector<RunFile>& files,
+               const std::optional<RunEntry>& previous) {
+  Html actions;
+  for (const auto& [file, words] : {std::pair{file_names::kReport, "Open the report"},
+                                    {kPlayerFile, "Watch step by step"},
+                                    {compare::kComparisonFile, "Open the tour's comparison"}}) {
+    if (has_file(files, file))
+      actions += markup(R"(<a class="action" href="{}{}">{}</a> )", run_url(entry), file, words);
+  }
+  Html html = actions.empty() ? Html() : markup("<p>{}</p>", actions);
+  if (previous)
+    html += markup(
+        R"(<p><a data-testid="previous" href="{}?{}">Compare with the previous run</a> of {}, which was {}.</p>)",
+        kComparePath, print_run_query({.chosen = {previous->id, entry.id}}), started_words(*previous),
+        tag(outcome_word(*previous)));
+  return html;
 }
 
 std::string label_value(std::string_view text) {
@@ -245,64 +290,56 @@ std::string list_page(const std::vector<RunEntry>& runs, std::size_t total, cons
   RunQuery shown = query;
   shown.page = std::min(query.page, pages);
   const std::size_t from = (shown.page - 1) * kRunsPerPage;
-  std::string rows;
-  for (std::size_t i = from; i < std::min(runs.size(), from + kRunsPerPage); ++i) rows += row(runs[i]);
-  const bool running = std::ranges::count(runs, RunState::kRunning, &RunEntry::state) > 0;
+  Html rows;
+  for (std::size_t i = from; i < std::min(runs.size(), from + kRunsPerPage); ++i)
+    rows += row(runs[i], query.has_chosen(runs[i]));
+
   const std::string count = query.text.empty() ? count_words(total, "run", "runs")
                                                : fmt::format("{} of {}", count_words(runs.size()),
                                                              count_words(total, "run", "runs"));
-  std::string body = results_html(results) + "<section>" + search_form(shown) +
-                     fmt::format(R"(<p data-testid="count">{}</p>)", count);
-  if (rows.empty()) {
-    body += total == 0
-                ? "<p>The store has no runs. Start a test with <code>ordeal run</code> or <code>ordeal "
-                  "sim</code>.</p>"
-                : "<p>No run has all these words.</p>";
-    return page("Runs", 0, body + "</section>");
-  }
-  body += R"(<table class="cards"><thead><tr>)" + head(shown, RunOrder::kVerdict, "Verdict") +
-          head(shown, RunOrder::kName, "Name") + head(shown, RunOrder::kTime, "Started") +
-          R"(<th scope="col">Environment</th><th scope="col">Protocol</th><th scope="col">Seed</th>)" +
-          head(shown, RunOrder::kDuration, "Duration") + head(shown, RunOrder::kOperations, "Operations") +
-          R"(<th scope="col">Faults</th></tr></thead><tbody>)" + rows + "</tbody></table>" +
-          page_links(shown, pages) + "</section>";
-  return page("Runs", running ? 5 : 0, body);
+  Html list = runs_table(shown, rows) + page_links(shown, pages);
+  if (rows.empty())
+    list = total == 0
+               ? markup(
+                     "<p>The store has no runs. Start a test with <code>ordeal run</code> or <code>ordeal "
+                     "sim</code>.</p>")
+               : markup("<p>No run has all these words.</p>");
+  // One form, so that the ticked runs stay ticked through a search.
+  return page(
+      "Runs", kListRefreshSeconds,
+      markup(
+          R"({}<section id="runs"><form method="get" action="/">{}<p data-testid="count">{}</p>{}</form></section>)",
+          results_html(results), list_controls(shown), count, list));
 }
 
 std::string run_page(const RunEntry& entry, const std::vector<RunFile>& files,
                      const std::optional<LiveRecord>& live, const std::optional<RunEntry>& previous) {
-  const auto has = [&](std::string_view name) { return std::ranges::count(files, name, &RunFile::path) > 0; };
-  std::string body = fmt::format(R"(<section><p class="outcome">{}</p>)", tag(outcome_word(entry)));
-  if (entry.state == RunState::kInterrupted) {
-    body +=
+  const bool is_running = entry.state == RunState::kRunning;
+  Html body = markup(R"(<p class="outcome">{}</p>)", tag(outcome_word(entry)));
+  if (entry.state == RunState::kInterrupted)
+    body += markup(
         "<p>This run has no verdict, because Ordeal was stopped before it checked the history. To check the "
-        "recorded part, run <code>ordeal check history.jsonl</code>.</p>";
-  }
-  if (!entry.problem.empty()) body += "<p class=\"bad\">" + escape_html(entry.problem) + "</p>";
-  if (has(file_names::kReport))
-    body += fmt::format(R"(<p><a class="action" href="{}report.html">Open the report</a></p>)",
-                        escape_html(run_url(entry)));
-  if (previous)
-    body += fmt::format(
-        R"(<p><a data-testid="previous" href="{}{}">Compare with the previous run</a> of {}, which was {}.</p>)",
-        escape_html(run_url(entry)), kPreviousRunPage, started_words(*previous),
-        tag(outcome_word(*previous)));
+        "recorded part, run <code>ordeal check history.jsonl</code>.</p>");
+  // A run that is starting has not written its files yet.
+  if (!entry.problem.empty() && !is_running) body += markup(R"(<p class="bad">{}</p>)", entry.problem);
+  body += run_links(entry, files, previous);
   if (entry.verdict) body += verdict_html(*entry.verdict);
   if (entry.info) body += info_html(*entry.info);
-  body += "</section>";
-  if (live) body += live_html(*live);
-  body += files_html(entry, files);
-  return page(escape_html(entry.id), entry.state == RunState::kRunning ? 2 : 0, body);
+  // The report is the last thing that a run writes.
+  return page(entry.id, entry.verdict && has_file(files, file_names::kReport) ? 0 : kRunRefreshSeconds,
+              markup(R"({}<section id="run">{}</section>{})",
+                     is_running ? progress_html(files, live) : Html(), body, files_html(entry, files)));
 }
 
-std::string running_html(const RunEntry& entry, const std::vector<RunFile>& files, const LiveRecord& live) {
-  return live_html(live) + R"(<details><summary>Files and details. <a href="/">All runs</a></summary>)" +
-         (entry.info ? info_html(*entry.info) : "") + files_html(entry, files) + "</details>";
+Html running_html(const RunEntry& entry, const std::vector<RunFile>& files,
+                  const std::optional<LiveRecord>& live) {
+  return markup("{}<details><summary>Files and details</summary>{}{}</details>", progress_html(files, live),
+                entry.info ? info_html(*entry.info) : Html(), files_html(entry, files));
 }
 
 std::string error_page(int status, std::string_view message) {
-  return page(fmt::format("{}", status), 0,
-              "<section><p>" + escape_html(message) + R"(</p><p><a href="/">All runs</a></p></section>)");
+  return page(std::to_string(status), 0,
+              markup(R"(<section><p>{}</p><p><a href="/">All runs</a></p></section>)", message));
 }
 
 std::string metrics_text(const std::vector<RunEntry>& runs) {

@@ -1,6 +1,7 @@
 #include "tools/serve/result_pages.h"
 
 #include "controller/store/store.h"
+#include "tools/compare/page.h"
 
 #include <algorithm>
 #include <functional>
@@ -30,6 +31,11 @@ std::vector<ResultPage> list_result_pages(const fs::path& root) {
       for (const std::string& hash : subdirectories(root / folder / name))
         add(kind, name, fs::path(folder) / name / hash / file_names::kReport);
     }
+  }
+  // A tour leaves its comparison in the folder of its last run.
+  for (const std::string& name : subdirectories(root)) {
+    for (const std::string& time : subdirectories(root / name))
+      add("Tour", "comparison", fs::path(name) / time / compare::kComparisonFile);
   }
   add("Claims", "your results", fs::path(kExperiments) / kClaimsIndex);
   add("Claims", "the published results", fs::path(kExperiments) / kPublishedIndex);

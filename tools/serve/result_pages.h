@@ -1,5 +1,5 @@
 #pragma once
-// The pages in a store that belong to no single run: those of experiments and of searches.
+// The pages in a store that belong to no single run: those of experiments, searches and tours.
 
 #include <filesystem>
 #include <span>
@@ -9,7 +9,7 @@
 namespace ordeal::report {
 
 struct ResultPage {
-  std::string kind;  ///< "Experiment", "Search" or "Claims"
+  std::string kind;  ///< "Experiment", "Search", "Tour" or "Claims"
   std::string name;
   std::string path;  ///< below the store's root
   std::filesystem::file_time_type written;

@@ -17,11 +17,12 @@ constexpr std::array<std::string_view, 5> kOrders = {"time", "name", "verdict", 
 /// Everything a person might search for.
 std::string searchable(const RunEntry& entry) {
   std::string text = fmt::format("{} {}", entry.id, outcome_word(entry));
+  if (entry.verdict) text += " " + entry.verdict->headline.kind;
   if (entry.info) {
     const RunInfo& info = *entry.info;
     text += fmt::format(" {} {} {} {} seed={}", info.name, info.protocol, info.environment, info.workload,
                         info.seed);
-    if (info.is_simulated()) text += " simulator";
+    text += fmt::format(" {} {}", to_iso_text(info.started), info.is_simulated() ? "simulator" : "real");
     for (const std::string& plant : info.plants) text += " " + plant;
   }
   return ascii_lower(std::move(text));
@@ -29,8 +30,10 @@ std::string searchable(const RunEntry& entry) {
 
 bool matches(const RunEntry& entry, std::string_view words) {
   const std::string text = searchable(entry);
-  return std::ranges::all_of(split_at(words, " "),
-                             [&](std::string_view word) { return text.find(word) != std::string::npos; });
+  return std::ranges::all_of(split_at(words, " "), [&](std::string_view word) {
+    // Else it would be found in "invalid".
+    return word == "valid" ? outcome_word(entry) == word : text.contains(word);
+  });
 }
 
 std::int64_t number_for(const RunEntry& entry, RunOrder order) {
@@ -54,8 +57,9 @@ bool less(const RunEntry& a, const RunEntry& b, RunOrder order) {
   return number_for(a, order) < number_for(b, order);
 }
 
-void read_parameter(std::string_view name, std::string value, RunQuery& query) {
-  if (name == "q") query.text = std::move(value);
+void read_parameter(std::string_view name, const std::string& value, RunQuery& query) {
+  if (name == "q") query.text = value;
+  if (name == "run" && !std::ranges::contains(query.chosen, value)) query.chosen.push_back(value);
   if (name == "order") query.descending = value != "asc";
   if (name == "sort") {
     const auto it = std::find(kOrders.begin(), kOrders.end(), value);
@@ -68,6 +72,10 @@ void read_parameter(std::string_view name, std::string value, RunQuery& query) {
 
 }  // namespace
 
+bool RunQuery::has_chosen(const RunEntry& entry) const {
+  return std::ranges::contains(chosen, entry.id);
+}
+
 std::string_view to_text(RunOrder order) {
   return kOrders.at(static_cast<std::size_t>(order));
 }
@@ -78,7 +86,7 @@ RunQuery parse_run_query(std::string_view query) {
     const std::size_t equals = parameter.find('=');
     if (equals == std::string_view::npos) continue;
     std::optional<std::string> value = os::percent_decode(parameter.substr(equals + 1), os::Plus::kSpace);
-    if (value) read_parameter(parameter.substr(0, equals), std::move(*value), result);
+    if (value) read_parameter(parameter.substr(0, equals), *value, result);
   }
   return result;
 }
@@ -92,15 +100,18 @@ std::string print_run_query(const RunQuery& query) {
   if (query.order != RunOrder::kTime) add("sort", to_text(query.order));
   if (!query.descending) add("order", "asc");
   if (query.page > 1) add("page", fmt::format("{}", query.page));
+  for (const std::string& id : query.chosen) add("run", id);
   return out;
 }
 
 std::vector<RunEntry> select_runs(std::vector<RunEntry> runs, const RunQuery& query) {
   const std::string words = ascii_lower(query.text);
-  std::erase_if(runs, [&](const RunEntry& entry) { return !matches(entry, words); });
+  std::erase_if(runs,
+                [&](const RunEntry& entry) { return !matches(entry, words) && !query.has_chosen(entry); });
   std::stable_sort(runs.begin(), runs.end(), [&](const RunEntry& a, const RunEntry& b) {
     return query.descending ? less(b, a, query.order) : less(a, b, query.order);
   });
+  std::ranges::stable_partition(runs, [&](const RunEntry& entry) { return query.has_chosen(entry); });
   return runs;
 }
 

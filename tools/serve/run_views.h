@@ -1,6 +1,6 @@
 #pragma once
-// The pages of a run that no file holds: its report so far, and its comparison with an earlier run. They are
-// made from the run's files at each request.
+// The pages that no file holds: the report so far of a run, and a comparison of runs. They are made from the
+// runs' files at each request.
 
 #include "controller/store/live.h"
 #include "controller/store/store.h"
@@ -8,23 +8,25 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace ordeal::report {
 
-/// Below the address of a run.
-inline constexpr const char* kPreviousRunPage = "previous";
+/// Its query names the runs. It lies beside their folders, to which the page has relative links.
+inline constexpr std::string_view kComparePath = "/runs/compare";
 
 /// None: the run has no history yet, or one that is too long to be read at each refresh.
 [[nodiscard]] std::optional<std::string> report_so_far(const std::filesystem::path& folder,
-                                                       const RunEntry& entry, const LiveRecord& live);
+                                                       const RunEntry& entry,
+                                                       const std::optional<LiveRecord>& live);
 
-/// The latest run of the same system and workload that has a verdict and began earlier. None: there is none,
-/// or this run has no verdict.
+/// The latest run of the same plan, system and workload that has a verdict and began earlier. None: there is
+/// none, or this run has no verdict.
 [[nodiscard]] std::optional<RunEntry> find_previous_run(const Store& store, const RunEntry& entry,
                                                         WallTime now);
 
-/// For the address kPreviousRunPage of `entry`.
-[[nodiscard]] Result<std::string> comparison_with(const Store& store, const RunEntry& previous,
-                                                  const RunEntry& entry);
+/// The oldest run comes first. kInvalidArgument: the runs cannot be compared. kNotFound: one is missing.
+[[nodiscard]] Result<std::string> comparison_of(const Store& store, const std::vector<std::string>& ids,
+                                                WallTime now);
 
 }  // namespace ordeal::report

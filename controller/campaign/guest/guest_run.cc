@@ -101,7 +101,9 @@ Status write_host_report(const report::RunDirectory& run, const RunResult& resul
   if (!input.ok()) return input.error();
   const std::filesystem::path logs = env::RunFolders{run.path(), ""}.logs();
   input->log_lines = result.verdict.log_lines;
-  input->round_logs = RoundLogs::read(run.path(), logs).excerpts(logs, result.verdict.rounds);
+  const RoundLogs times = RoundLogs::read(run.path(), logs, result.info.node_names);
+  input->round_logs = times.excerpts(logs, result.verdict.rounds);
+  input->logs = times.timed_lines(result.verdict.headline.time);
   for (const report::RunFile& file : report::list_files(run.path())) input->files.push_back(file.path);
   const Result<std::string> html = report::render_report(*input);
   return html.ok() ? run.write_report(*html) : html.error();

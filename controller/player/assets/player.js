@@ -1,6 +1,7 @@
 "use strict";
 // The player's controls: buttons, keys, links and playing.
 /* global Branches, inflate, element, Run, Ring, nodeCards, timelineLanes, span, narrate, clip, momentText, lengthText, operationText */
+/* global evidenceOf, hideCrowdedTicks, unlinkFilesIfAlone */
 
 /** @type {<Id extends keyof Elements>(id: Id) => Elements[Id]} */
 const byId = (id) => document.getElementById(id);
@@ -43,7 +44,9 @@ class Player {
         : `This page holds the part of the run from ${momentText(from)} to ${momentText(to)}.` +
           (run.verdict ? " For another part, run: ordeal player FOLDER --from SECONDS" : "")) +
       (run.overflowed ? " Too many messages were in flight at its start, so some are left out." : "");
+    unlinkFilesIfAlone();
     byId("lanes").append(...timelineLanes(run));
+    new ResizeObserver(() => hideCrowdedTicks(byId("lanes"))).observe(byId("lanes"));
     Object.assign(byId("scrub"), { min: run.placeOf(run.steps[0]), max: run.placeOf(run.steps[run.last]) });
     byId("follow").append(...run.nodes.map((node) => element("option", { value: node }, `only ${node}`)));
     byId("to-violation").disabled = !run.violationStep;
@@ -84,6 +87,10 @@ class Player {
     );
     window.addEventListener("hashchange", () => this.followLink());
     window.addEventListener("keydown", (event) => this.press(event));
+    // Firefox presses a button when Space is released.
+    window.addEventListener("keyup", (event) => {
+      if (event.key === " " && !byId("message").open) event.preventDefault();
+    });
   }
 
   /** @param {KeyboardEvent} event */
@@ -91,7 +98,8 @@ class Player {
     if (event.ctrlKey || event.metaKey || event.altKey || byId("message").open) return;
     if (/** @type {HTMLElement} */ (event.target).matches("#branches :is(input, select)")) return;
     const key = event.key.toLowerCase();
-    if (key === " " && /** @type {HTMLElement} */ (event.target).matches("button, select, #hide")) return;
+    // Space plays also while a button has the focus, as it does after a click. Enter presses the button.
+    if (key === " " && /** @type {HTMLElement} */ (event.target).matches("select")) return;
     /** @type {Record<string, ButtonId | "hide">} */
     const buttons = { arrowleft: "back", arrowright: "forward", " ": "play", v: "to-violation", h: "hide" };
     if (jumpKeys[key]) byId(`${event.shiftKey ? "previous" : "next"}-${jumpKeys[key]}`).click();
@@ -200,7 +208,7 @@ class Player {
     const message = this.ownMessage();
     if (this.branches) this.branches.show(state);
     const opener = message
-      ? element("button", { class: "link", onclick: () => this.open(message) }, "open the message")
+      ? element("button", { class: "link", "data-message": message.opens, onclick: () => this.open(message) }, "open the message")
       : "";
     /** @param {string} look @param {string[]} sentences */
     const paragraph = (look, sentences) => element("p", { class: look }, sentences.map((text) => text + ". ").join(""));
@@ -209,6 +217,8 @@ class Player {
       paragraph("", details),
       paragraph("warning", warnings),
     );
+    const evidence = step.violation ? evidenceOf(run, state) : [];
+    byId("evidence").replaceChildren(...evidence.map((text) => element("li", {}, text + ".")));
     byId("now").className = step.violation ? "wrong" : step.fault ? "of-fault" : "";
     Object.assign(byId("link"), { href: `#step=${step.number}`, textContent: `step ${step.number} of ${run.last}` });
     byId("legend").textContent = state.value("legend", "", "");
@@ -257,8 +267,14 @@ class Player {
   /** @param {RunEvent} [message] */
   open(message) {
     if (!message) return;
+    const list = document.activeElement?.closest("#flights") ? "#flights" : "#story";
     this.go(this.step, this.time);
     const dialog = byId("message");
+    // The button that opened it has been drawn anew since, so the browser cannot return the focus by itself.
+    dialog.onclose = () => {
+      const opener = document.querySelector(`${list} [data-message="${message.opens}"]`);
+      (opener instanceof HTMLElement ? opener : byId("play")).focus({ preventScroll: true });
+    };
     /** @param {string} text @param {number} [number] */
     const button = (text, number) => {
       const onclick = () => {

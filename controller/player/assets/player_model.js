@@ -30,6 +30,8 @@ class Run {
     this.ledTerms = new Map(); // by Maelstrom node: the term of its last append_entries
     /** @type {Set<string>} */
     this.services = new Set();
+    /** @type {Set<string>} */
+    this.speakers = new Set(); // the clients of built-in nodes whose requests are messages, as those of a lock are
     const start = raw.events.length ? raw.events[0].time : raw.droppedUntil || 0;
     this.steps = [/** @type {Step} */ ({ time: start, events: /** @type {RunEvent[]} */ ([]) })];
     for (const event of raw.earlier.sort((a, b) => a.time - b.time)) this.hold(event);
@@ -72,7 +74,7 @@ class Run {
 
   /** @param {RunEvent} event */
   static actorOf(event) {
-    return event.node || event.from || (event.of && (event.of.to || event.of.node));
+    return event.node || event.from || event.client || (event.of && (event.of.to || event.of.node || event.of.client));
   }
 
   /** @param {RunEvent} event */
@@ -100,6 +102,7 @@ class Run {
     this.slots.set(event.opens, event);
     this.held.push(event);
     if (event.json) this.readBody(event);
+    else if (event.what === "sent" && !this.nodes.includes(event.from)) this.speakers.add(event.from);
   }
 
   /** Nobody says which messages of a user's nodes are heartbeats. Those that repeat the last of their type are. */

@@ -1,7 +1,7 @@
 "use strict";
 // Draws a state of the run: the ring of nodes, a card for each node, and the lanes of the timeline.
-/* global element, roundStep, tickText, Run, clip, lengthText, leftText, operationText, outcomeText */
-/* exported Ring, nodeCards, timelineLanes */
+/* global element, roundStep, tickText, Run, clip, lengthText, leftText, momentText, operationText, outcomeText */
+/* exported Ring, nodeCards, timelineLanes, hideCrowdedTicks */
 
 /** @param {string} name @param {Record<string, string | number>} attributes @param {Child[]} children */
 function shape(name, attributes, ...children) {
@@ -54,9 +54,11 @@ class Ring {
     );
   }
 
-  /** Clients stand in the corner that is nearest to the node that they talk to. */
+  /** A client stands in the corner that is nearest to its node. One that talks to all nodes keeps one corner. */
   /** @param {string} name @param {string} other @returns {Place} */
   place(name, other) {
+    const corner = [...this.run.speakers].indexOf(name);
+    if (corner >= 0) return { x: corner % 2 ? 165 : -165, y: corner % 4 > 1 ? 170 : -176, client: true };
     const near = this.places.get(other) || { x: 0, y: 0 };
     return this.places.get(name) || { x: near.x > 1 ? 165 : -165, y: near.y > 6 ? 170 : -176, client: true };
   }
@@ -130,6 +132,12 @@ class Ring {
     );
   }
 
+  /** @param {string} name @param {Place} place */
+  client(name, { x, y }) {
+    const box = shape("rect", { x: x - 38, y: y - 11, width: 76, height: 22, rx: 6, class: "client" });
+    return shape("g", {}, box, shape("text", { x, y: y + 4 }, name));
+  }
+
   /** A message that never arrives stops halfway. */
   /** @param {State} state @param {RunEvent} message @param {number} time */
   dot(state, message, time) {
@@ -172,15 +180,16 @@ class Ring {
       const look = isWrong ? "arrow wrong" : "arrow";
       const client = [from, to].find((name) => !this.places.has(name));
       const corner = /** @type {Place} */ (client && this.place(client, client === from ? to : from));
-      const at = client ? { x: Math.sign(corner.x) * 120, y: corner.y + 2 } : this.point(from, to, 0.5, 14);
+      // The other corner may be taken too, so the label of a client with a corner of its own goes beside that row.
+      const aside = this.run.speakers.has(client ?? "") ? { x: 203, y: corner.y < 0 ? 26 : -18 } : { x: 120, y: 2 };
+      const at = client ? { x: Math.sign(corner.x) * aside.x, y: corner.y + aside.y } : this.point(from, to, 0.5, 14);
       if (!labels.some((other) => other.text === text || Math.abs(other.y - at.y) < 15)) {
         labels.push({ ...at, text, look, anchor: !client ? "middle" : at.x < 0 ? "start" : "end" });
       }
       const head = event.what === "lost" ? "M-6-6 6 6M-6 6 6-6" : "M-8-5 0 0-8 5";
       const parts = [this.line(from, to, look, share), this.sign(this.point(from, to, share), look, head)];
       if (!client) return parts;
-      const box = shape("rect", { x: corner.x - 38, y: corner.y - 11, width: 76, height: 22, rx: 6, class: "client" });
-      return [...parts, box, shape("text", { x: corner.x, y: corner.y + 4 }, client)];
+      return [...parts, this.client(client, corner)];
     });
     /** @param {Label} label */
     const label = ({ x, y, text, look, anchor }) =>
@@ -193,10 +202,13 @@ class Ring {
   /** @param {State} state @param {RunEvent[]} flights @param {number} time */
   draw(state, flights, time) {
     const dotsMax = 300;
+    const active = [...state.all("invoked").map(({ client }) => client), ...flights.flatMap(({ from, to }) => [from, to])];
+    const speakers = [...new Set(active)].filter((name) => this.run.speakers.has(name));
     return [
       ...this.links(state),
       ...this.twinMarks(state),
       ...this.names.map((name) => this.node(state, name)),
+      ...speakers.map((name) => this.client(name, this.place(name, ""))),
       ...flights.slice(-dotsMax).map((message) => this.dot(state, message, time)),
       ...this.arrows(state.step),
     ];
@@ -251,11 +263,20 @@ function timerOf([name, end, length, note], time) {
   );
 }
 
-/** @param {Entry} entry */
-function entryOf([index, term, text, committed]) {
+/** @param {Entry} entry @param {number} focus */
+function entryOf([index, term, text, committed], focus) {
   const title = `Entry ${index} of term ${term}, ${committed ? "committed" : "not committed"}: ${text}`;
-  const look = `entry term-${term % 5}` + (committed ? " committed" : "");
+  const look = `entry term-${term % 5}` + (committed ? " committed" : "") + (index === focus ? " focus" : "");
   return element("span", { class: look, title }, element("small", {}, `#${index} term ${term}`), text);
+}
+
+/** @param {State} state @param {string} node */
+function differenceOf(state, node) {
+  const own = state.all("difference").find((event) => event.node === node)?.value;
+  if (!own) return [];
+  const parts = own.parts.map(([key, part]) => span("", `key ${key}: `, element("b", {}, part)));
+  const then = own.time === state.step.time ? [] : [span("", `at ${momentText(own.time)}:`)];
+  return [...then, ...(parts.length > 0 ? parts : [span("", "it lacks what the other node has")])];
 }
 
 /** The state of a built-in node, or of one of its twins. */
@@ -276,8 +297,9 @@ function coreRows(state, node, copy, time) {
       ...pairsOf(state, "facts", node, copy),
       ...part("timers").map((timer) => timerOf(timer, time)),
     ),
-    row("log", part("entries").map(entryOf)),
+    row("log", part("entries").map((entry) => entryOf(entry, state.value("focus", "", 0)))),
     row("data", pairsOf(state, "values", node, copy)),
+    row("difference", differenceOf(state, node), "differs"),
     row("disk", pairsOf(state, "disk", node, copy)),
     row("unsynced", pairsOf(state, "unsynced", node, copy), "not synced"),
     row("forgotten", pairsOf(state, "forgotten", node, copy), "lost in its last crash"),
@@ -345,6 +367,19 @@ function timelineLanes(run) {
   const gap = roundStep(Math.max(to - from, run.stepsByInstants ? 8 : 1e6) / unit, 8);
   for (let i = Math.ceil(from / unit / gap); i * gap * unit <= to; i++)
     axis.append(at(i * gap * unit, span("tick", run.stepsByInstants ? `step ${i * gap}` : tickText(i * gap, gap))));
-  const flag = run.violationStep ? at(run.placeOf(run.violationStep), span("flag", "violation")) : "";
+  const place = run.violationStep && run.placeOf(run.violationStep);
+  const flag = place === undefined ? "" : at(place, span(share(place) < 0.2 ? "flag early" : "flag", "violation"));
   return [...lanes.sort((a, b) => a.what.localeCompare(b.what)).map((lane) => lane.node), axis, flag];
+}
+
+/** Hides the text of each tick that would overprint the label of the violation, or the tick before it. */
+/** @param {HTMLElement} lanes */
+function hideCrowdedTicks(lanes) {
+  const taken = Array.from(lanes.querySelectorAll(".flag"), (flag) => flag.getBoundingClientRect());
+  for (const tick of Array.from(lanes.querySelectorAll(".tick"))) {
+    const box = tick.getBoundingClientRect();
+    const isCrowded = taken.some((other) => other.left < box.right + 2 && box.left < other.right + 2);
+    tick.classList.toggle("crowded", isCrowded);
+    if (!isCrowded) taken.push(box);
+  }
 }

@@ -19,12 +19,17 @@ function operationText(invoked) {
 }
 
 /** @param {RunEvent} completed */
-function outcomeText(completed) {
+function resultText(completed) {
   if (completed.outcome !== "ok") {
     return (completed.outcome === "fail" ? "failed" : "unknown") + (completed.error ? ` (${completed.error})` : "");
   }
   if (completed.value === undefined) return completed.of.f === "read" ? "empty" : "ok";
   return completed.value === completed.of.value ? "ok" : completed.value;
+}
+
+/** @param {RunEvent} completed */
+function outcomeText(completed) {
+  return resultText(completed) + (completed.remark ? `, ${completed.remark}` : "");
 }
 
 /** The keys whose values a change of a node's disk has set. */
@@ -52,11 +57,13 @@ const sentenceOf = {
   note: (event) => (event.text.startsWith(event.node) ? event.text : `${event.node}: ${event.text}`),
   log: (event) => `${event.node} logs: ${clip(event.text, 120)}`,
   sent: (event) => event.claim && `${event.from} acts as the leader of term ${event.claim}`,
-  entries: ({ node, value, before }) => {
+  entries: ({ node, value, before }, state) => {
     const known = new Set((before ? before.value.flat() : []).map((entry) => String(entry.slice(0, 3))));
     /** @param {Entry[]} entries */
     const highest = (entries) => entries.slice(-1).filter((entry) => !known.has(String(entry.slice(0, 3))));
-    return value.flatMap(highest).map(([index, , text]) => `The log of ${node} now ends with #${index}, ${text}`)[0];
+    // The view of a log stays at the entry of the violation, so the log may go on after it.
+    const verb = state && state.value("focus", "", 0) === 0 ? "ends with" : "has";
+    return value.flatMap(highest).map(([index, , text]) => `The log of ${node} now ${verb} #${index}, ${text}`)[0];
   },
   disk: (event) => writtenKeys(event) && `The disk of ${event.node} now has ${writtenKeys(event)}`,
   unsynced: (event) => writtenKeys(event) && `${event.node} writes ${writtenKeys(event)}, which a crash can still take`,
@@ -150,18 +157,9 @@ function contextOf(run, state) {
   /** @param {RunEvent} event */
   const isOver = (event) => event.end && event.end.outcome === "ok" && event.end.step < answer.of.step;
   const earlier = run.held.filter((event) => event.what === "invoked" && event.marked && isOver(event)).pop();
-  const sentences =
-    earlier && earlier.end
-      ? [`Before it began, ${operationText(earlier)} had succeeded at ${momentText(earlier.end.time)}`]
-      : [];
-  /** @type {Map<string, string[]>} */
-  const holders = new Map();
-  for (const node of run.nodes.filter((name) => state.roles(name).length === 1)) {
-    const value = new Map(state.value("values", node, [])[0]).get(/** @type {string} */ (answer.of.key));
-    if (value !== undefined) holders.set(value, [...(holders.get(value) || []), node]);
-  }
-  const copies = [...holders].map(([value, nodes]) => `${value} on ${nodes.join(" ")}`);
-  return copies.length > 1 ? [...sentences, `By now, key ${answer.of.key} is ${copies.join(", but ")}`] : sentences;
+  return earlier && earlier.end && !earlier.end.remark
+    ? [`Before it began, ${operationText(earlier)} had succeeded at ${momentText(earlier.end.time)}`]
+    : [];
 }
 
 /** `title` is the most notable thing in the step. Without a state there are no warnings. */

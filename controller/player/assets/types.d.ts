@@ -65,6 +65,10 @@ interface StateValues extends CoreValues {
   clock: number;
   cuts: [from: string, to: string][];
   legend: string;
+  /** The entry of the log that the violation is about. */
+  focus: number;
+  /** By key, what this replica had at `time` and another with the same updates lacked. `parts` are the first few. */
+  difference: { time: number; parts: Pair[]; count: number };
 }
 
 type MessageKind = "sent" | "arrived" | "lost";
@@ -105,6 +109,8 @@ interface RunEvent {
   // Of "completed".
   outcome: "ok" | "fail" | "info";
   error: string;
+  /** Such as the token of a lock, or the timestamp of a value. */
+  remark?: string;
 
   // Of "log": the line's position in the log of its node.
   number: number;
@@ -182,7 +188,7 @@ type Child = Node | string;
 type Jump = "moment" | "fault" | "leader";
 type List = "operations" | "flights";
 type ButtonId = "back" | "play" | "forward" | "to-violation" | `${"previous" | "next"}-${Jump}`;
-type TextId = "caption" | "extent" | "time" | "story" | "legend" | "log-legend" | `${List}-count`;
+type TextId = "caption" | "evidence" | "extent" | "time" | "story" | "legend" | "log-legend" | `${List}-count`;
 type BoxId = "lanes" | "now" | "stage" | "nodes" | "moments" | List;
 
 /** The elements of player.html, by id. */
@@ -200,6 +206,7 @@ interface Elements extends Record<ButtonId, HTMLButtonElement>, Record<TextId | 
 interface Document {
   getElementById<Id extends keyof Elements>(id: Id): Elements[Id];
   querySelector(selector: "header"): HTMLElement;
+  querySelector(selector: string): Element | null;
 }
 
 /** `Player.show` sets these. */

@@ -27,7 +27,7 @@ class ColumnReader {
   }
 }
 
-const ready = (async () => {
+async function readData() {
   const raw = JSON.parse(document.getElementById("data").textContent);
   const columns = new ColumnReader(await inflate(raw.operations.packed), raw.operations.count);
   const none = 0xffffffff;
@@ -35,11 +35,14 @@ const ready = (async () => {
   for (let i = 1; i < start.length; i++) start[i] += start[i - 1];
   const length = columns.next(Uint32Array);
   const second = 1e9 / raw.unit_ns; // units in a second
+  const seconds = Math.max(raw.end_ns / 1e9, 0.001);
+  const logs = await readLogs(raw.logs, seconds);
   data = {
     count: raw.operations.count,
     total: raw.operations.total,
     offending: raw.operations.offending, // the operation that the headline names, or -1
-    seconds: Math.max(raw.end_ns / 1e9, 0.001),
+    seconds,
+    logs,
     lanes: raw.lanes,
     nodes: raw.nodes,
     nodeName: (n) => raw.names[n - 1] ?? "n" + n,
@@ -63,7 +66,12 @@ const ready = (async () => {
     guilty: columns.next(Uint8Array),
     texts: columns.texts(),
   };
-})();
+}
+
+/** What is to be called when a live page has new `data`. */
+const dataListeners = [];
+const ready = readData();
+document.addEventListener("refreshed", () => ready.then(readData).then(() => dataListeners.forEach((listener) => listener())));
 ready.catch((error) => {
   document.querySelector("#timeline-view .noscript").textContent =
     `This browser cannot unpack the operations (${error.message}). Chrome 103, Firefox 113 and Safari 16.4 can. ` +

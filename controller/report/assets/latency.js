@@ -5,8 +5,7 @@ ready.then(() => {
   const rateBox = document.getElementById("rate-view");
   const finish = () => document.documentElement.setAttribute("data-drawn", "yes");
   if (rateBox === null) return finish(); // The history has no times.
-  const slices = data.slices;
-  const width = slices.width_ns / 1e9;
+  let slices, width, rates, rateMax, lines, low, high; // of `data`
   const left = 58, axisHeight = 24, top = 10;
 
   const frame = (w) => {
@@ -78,8 +77,14 @@ ready.then(() => {
     const length = Math.min(width, data.seconds - i * width);
     return length < width / 2 ? null : n / length;
   });
-  const rates = { ok: perSecond(slices.ok), fail: perSecond(slices.fail), info: perSecond(slices.info) };
-  const rateMax = Math.max(1, ...rates.ok, ...rates.fail, ...rates.info);
+
+  function measureRates() {
+    slices = data.slices;
+    width = slices.width_ns / 1e9;
+    rates = { ok: perSecond(slices.ok), fail: perSecond(slices.fail), info: perSecond(slices.info) };
+    rateMax = Math.max(1, ...rates.ok, ...rates.fail, ...rates.info);
+  }
+  measureRates();
 
   function drawRate(context, w, height, colours) {
     const { right, at } = frame(w);
@@ -105,16 +110,20 @@ ready.then(() => {
   // --- Latency ----------------------------------------------------------------------------------------------
 
   const secondsOf = (values) => values.map((ns) => (ns < 0 ? null : Math.max(ns, 1000) / 1e9));
-  const lines = { p50: secondsOf(slices.p50), p95: secondsOf(slices.p95), p99: secondsOf(slices.p99) };
-  let fastest = Infinity, slowest = 0;
-  for (let i = 0; i < data.count; i++) {
-    const length = Math.max(data.end(i) - data.start(i), 1e-6);
-    fastest = Math.min(fastest, length);
-    slowest = Math.max(slowest, length);
+
+  function measureLatencies() {
+    lines = { p50: secondsOf(slices.p50), p95: secondsOf(slices.p95), p99: secondsOf(slices.p99) };
+    let fastest = Infinity, slowest = 0;
+    for (let i = 0; i < data.count; i++) {
+      const length = Math.max(data.end(i) - data.start(i), 1e-6);
+      fastest = Math.min(fastest, length);
+      slowest = Math.max(slowest, length);
+    }
+    for (const ns of slices.longest) slowest = Math.max(slowest, ns / 1e9);
+    low = 10 ** Math.floor(Math.log10(Math.min(fastest, slowest) || 1e-3) + 1e-9);
+    high = Math.max(10 ** Math.ceil(Math.log10(slowest || 1) - 1e-9), low * 10);
   }
-  for (const ns of slices.longest) slowest = Math.max(slowest, ns / 1e9);
-  const low = 10 ** Math.floor(Math.log10(Math.min(fastest, slowest) || 1e-3) + 1e-9);
-  const high = Math.max(10 ** Math.ceil(Math.log10(slowest || 1) - 1e-9), low * 10);
+  measureLatencies();
 
   /** One square for all ok operations that lie in it, the darker the more they are. */
   function drawDots(context, at, y, colours) {
@@ -177,5 +186,11 @@ ready.then(() => {
   latency.start(drawLatency);
   const quantile = (ns) => (ns < 0 ? "–" : timeText(ns / 1e9));
   readout(latencyBox, latency, (i) => `p50 ${quantile(slices.p50[i])}, p95 ${quantile(slices.p95[i])}, p99 ${quantile(slices.p99[i])}, longest ${quantile(slices.longest[i])}`);
+  dataListeners.push(() => {
+    measureRates();
+    measureLatencies();
+    rate.later();
+    latency.later();
+  });
   finish();
 });

@@ -1,5 +1,5 @@
 "use strict";
-// Which operations are shown: those of some outcomes, of one key, of one process. And the same as a table, page by
+// Which operations are shown: those of some outcomes, of one key, node or process. And the same as a table, page by
 // page, since a picture of a million operations has no room for words.
 
 /** The operations that pass the filters, in order of time and lane by lane. Nothing here is as slow as the history is long,
@@ -9,6 +9,7 @@ class Selection {
     this.outcomes = [true, true, true];
     this.key = "";
     this.process = "";
+    this.node = 0;
     this.update();
   }
 
@@ -21,6 +22,7 @@ class Selection {
     for (let i = 0; i < data.count && !unknownKey; i++) {
       if (!this.outcomes[data.outcome[i]] || (key >= 0 && data.key[i] !== key)) continue;
       if (this.process !== "" && data.process[i] !== process) continue;
+      if (this.node !== 0 && data.node[i] !== this.node) continue;
       all[count++] = i;
     }
     this.all = all.subarray(0, count);
@@ -84,8 +86,8 @@ class OperationTable {
     this.box.open = location.hash === "#operations";
   }
 
-  show(from, to) {
-    if (from !== this.from || to !== this.to) this.page = 0;
+  show(from, to, keepsPage = false) {
+    if (!keepsPage && (from !== this.from || to !== this.to)) this.page = 0;
     this.from = from;
     this.to = to;
     this.draw();
@@ -103,7 +105,8 @@ class OperationTable {
     this.back.disabled = this.page === 0;
     this.forth.disabled = this.page === pages - 1;
     const number = (n) => n.toLocaleString("en");
-    this.place.textContent = count === 0 ? "No operation starts in the visible range."
+    const none = all.length < data.count ? "No operation in the visible range passes the filters." : "No operation starts in the visible range.";
+    this.place.textContent = count === 0 ? none
       : `${number(begin - first + 1)} to ${number(begin - first + shown.length)} of ${number(count)}`;
     this.rows.replaceChildren(...Array.from(shown, (i) => this.row(i)));
   }
@@ -119,10 +122,12 @@ class OperationTable {
   }
 }
 
-/** A field that takes one of many values, with the first few as suggestions. */
+/** A field that takes one of many values. `values()` gives them, and the first few are its suggestions. */
 function chooser(label, values, change) {
   const id = "choose-" + label.replaceAll(" ", "-");
-  const field = element("input", { type: "search", placeholder: label, "aria-label": label, list: id, size: 14, onchange: () => change(field.value.trim()) });
-  const suggestions = element("datalist", { id }, ...values.slice(0, 500).map((value) => element("option", { value })));
+  const field = element("input", { type: "search", placeholder: label, "aria-label": label, list: id, size: 11, onchange: () => change(field.value.trim()) });
+  const suggestions = element("datalist", { id });
+  const suggest = () => suggestions.replaceChildren(...values().slice(0, 500).map((value) => element("option", { value })));
+  field.addEventListener("focus", suggest);
   return element("span", {}, field, suggestions);
 }

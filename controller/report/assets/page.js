@@ -1,7 +1,7 @@
 "use strict";
 // Small things that the report and the player share.
 /* global DecompressionStream */
-/* exported inflate, element, timeText, roundStep, tickText */
+/* exported inflate, element, timeText, roundStep, tickText, unlinkFilesIfAlone */
 
 /** Raw deflate in base64, as bytes. */
 /** @param {string} text */
@@ -49,4 +49,21 @@ function tickText(value, step) {
   if (step >= 1) return value.toFixed(0) + " s";
   if (step >= 1e-3) return value.toFixed(Math.max(0, Math.ceil(-Math.log10(step) - 1e-9))) + " s";
   return (value * 1e3).toFixed(3) + " ms";
+}
+
+/** A page that was sent without its run's folder would have dead links to the files there. */
+function unlinkFilesIfAlone() {
+  // A page cannot look for a file, so it goes by the name of its folder.
+  const isInRun = /\/(\d{8}T\d{6}Z[^/]*|latest|current|control)\/[^/]*$/.test(location.pathname);
+  const links = isInRun ? [] : Array.from(document.querySelectorAll("a[href^='./']"));
+  if (links.length === 0) return;
+  const texts = links.map((link) => element("span", { class: "unlinked" }, link.textContent ?? ""));
+  links.forEach((link, place) => link.replaceWith(texts[place]));
+  const relink = () => {
+    texts.forEach((text, place) => text.replaceWith(links[place]));
+    note.remove();
+  };
+  const button = element("button", { type: "button", class: "link", id: "relink", onclick: relink }, "Link them anyway");
+  const note = element("p", {}, "This copy is not in the folder of its run, so it only names the run's files. ", button);
+  document.querySelector("footer")?.append(note);
 }

@@ -4,33 +4,35 @@
 ready.then(() => {
   const box = document.getElementById("timeline-view");
   const detail = document.getElementById("timeline-detail");
-  const longest = data.process.reduce((a, b) => Math.max(a, b), 0);
-  const names = ["p" + longest, ...Array.from({ length: data.nodes }, (_, i) => data.nodeName(i + 1))];
-  const gutter = Math.min(160, Math.max(40, 16 + 6.5 * Math.max(...names.map((name) => name.length))));
   const axisHeight = 24, rowHeight = data.nodes > 9 ? 14 : 17, bandRow = 17, top = 4;
   // Many lanes get thinner, and at last share their lines.
   const linesMax = 900;
-  const lanePitch = data.lanes <= 24 ? 16 : data.lanes <= 60 ? 10 : Math.max(1, Math.min(6, Math.floor(linesMax / data.lanes)));
-  const lines = Math.min(data.lanes, linesMax);
   const lineOf = (lane) => (data.lanes <= linesMax ? lane : Math.floor((lane * linesMax) / data.lanes));
   const view = { from: 0, to: data.seconds };
   const selection = new Selection();
+  const logs = new LogTable(data.logs, data.nodeName);
   let selected = -1;
-
-  const notable = [];
-  for (let i = 0; i < data.count; i++) {
-    if (data.outcome[i] !== OK || data.guilty[i]) notable.push(i);
-  }
-  const guilty = notable.filter((i) => data.guilty[i]);
   const isTold = (i) => (data.offending >= 0 ? i === data.offending : data.guilty[i]);
-
-  // Labels of faults go in as few rows as keep them apart while the whole run is shown.
-  const labelRows = data.faults.length === 0 ? 0 : 2;
-  const nodesTop = top + labelRows * bandRow;
-  const lanesTop = nodesTop + data.nodes * rowHeight + 10;
-  const lanesBottom = lanesTop + lines * lanePitch;
   const topOf = (i) => lanesTop + lineOf(data.lane[i]) * lanePitch;
-  const height = lanesBottom + axisHeight + 4;
+  let laidOut, gutter, lanePitch, lines, guilty, labelRows, nodesTop, lanesTop, lanesBottom;
+
+  /** Fits the picture to `data`, and returns its height. */
+  function layOut() {
+    laidOut = data;
+    const longest = data.process.reduce((a, b) => Math.max(a, b), 0);
+    const names = ["p" + longest, ...Array.from({ length: data.nodes }, (_, i) => data.nodeName(i + 1))];
+    gutter = Math.min(160, Math.max(40, 16 + 6.5 * Math.max(...names.map((name) => name.length))));
+    lanePitch = data.lanes <= 24 ? 16 : data.lanes <= 60 ? 10 : Math.max(1, Math.min(6, Math.floor(linesMax / data.lanes)));
+    lines = Math.min(data.lanes, linesMax);
+    guilty = [];
+    for (let i = 0; i < data.count; i++) if (data.guilty[i]) guilty.push(i);
+    // Labels of faults go in as few rows as keep them apart while the whole run is shown.
+    labelRows = data.faults.length === 0 ? 0 : 2;
+    nodesTop = top + labelRows * bandRow;
+    lanesTop = nodesTop + data.nodes * rowHeight + 10;
+    lanesBottom = lanesTop + lines * lanePitch;
+    return lanesBottom + axisHeight + 4;
+  }
 
   const right = () => picture.width - 8;
   const at = (t) => gutter + ((t - view.from) / (view.to - view.from)) * (right() - gutter);
@@ -73,6 +75,10 @@ ready.then(() => {
     for (const absence of data.absences) drawAbsence(context, colours, absence);
     for (const fault of data.faults) for (const n of fault.nodes) drawStruck(context, colours, fault, n);
     for (const leader of data.leaders) drawLeader(context, colours, leader);
+    context.fillStyle = colours.ink;
+    for (const { time, node } of data.logs.lines) {
+      if (time >= view.from && time <= view.to) context.fillRect(at(time), nodesTop + node * rowHeight - 6, 1, 5);
+    }
   }
 
   function span(from, to) {
@@ -263,17 +269,33 @@ ready.then(() => {
     return (data.guilty[i] ? "offending: " : "") + parts.join(" · ");
   }
 
+  /** The operation as the log table takes it. */
+  function logSubject(i) {
+    const who = "p" + data.process[i], error = data.texts[data.error[i]];
+    const node = data.node[i] ? " at " + data.nodeName(data.node[i]) : "";
+    const events = [{ time: data.start(i), who, text: `begins${node}: ${describeShort(i).split(" →")[0]}` }];
+    if (data.answered(i)) events.push({ time: data.end(i), who, text: `${outcomeNames[data.outcome[i]]}: ${error || describeShort(i)}` });
+    const faults = data.faults.filter((fault) => fault.verified).flatMap((fault) => [
+      { time: fault.from, who: "fault", text: `${fault.kind} ${fault.targets}` },
+      { time: fault.to, who: "heal", text: `${fault.kind} ${fault.targets}` }]);
+    return { from: data.start(i), to: data.end(i), node: data.node[i], events, faults };
+  }
+
   function select(i, bring) {
     selected = i;
     detail.textContent = i < 0 ? "" : describe(i);
+    logs.show(i < 0 ? undefined : logSubject(i));
     if (i >= 0 && bring) {
       const length = Math.max(data.end(i) - data.start(i), 1e-4);
-      const span = Math.min(view.to - view.from, Math.max(length * 12, 0.02));
+      // Twelve times a long operation would be the whole run.
+      const span = Math.max(length * 1.2, Math.min(view.to - view.from, data.seconds / 4, Math.max(length * 12, 0.02)));
       const centre = (data.start(i) + data.end(i)) / 2;
       show(centre - span / 2, centre + span / 2);
     }
     picture.later();
   }
+
+  const notable = () => selection.all.filter((i) => data.outcome[i] !== OK || data.guilty[i]);
 
   function step(list, by) {
     if (list.length === 0) return;
@@ -313,7 +335,7 @@ ready.then(() => {
     const actions = {
       ArrowLeft: () => pan(-0.2), ArrowRight: () => pan(0.2), "+": () => zoom(0.5, middle()), "=": () => zoom(0.5, middle()),
       "-": () => zoom(2, middle()), 0: () => show(0, data.seconds), Home: () => pan(-1e9), End: () => pan(1e9),
-      n: () => step(notable, 1), p: () => step(notable, -1), Escape: () => select(-1),
+      n: () => step(notable(), 1), p: () => step(notable(), -1), Escape: () => select(-1),
     };
     const action = actions[event.key];
     if (!action) return;
@@ -374,11 +396,36 @@ ready.then(() => {
       bar.append(element("label", {}, tick, element("span", { class: "swatch " + name, "aria-hidden": "true" }), " " + name));
     });
     const distinct = (column) => [...new Set(column)];
-    const keys = distinct(data.key).map((k) => data.texts[k]).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-    if (keys.length > 1) bar.append(chooser("every key", keys, (key) => filter(() => { selection.key = key; })));
-    const processes = distinct(data.process).sort((a, b) => a - b).map(String);
-    bar.append(chooser("every process", processes, (process) => filter(() => { selection.process = process.replace(/^p/, ""); })));
+    const keys = () => distinct(data.key).map((k) => data.texts[k]).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+    const byKey = chooser("every key", keys, (key) => filter(() => { selection.key = key; }));
+    const processes = () => distinct(data.process).sort((a, b) => a - b).map(String);
+    const byProcess = chooser("every process", processes, (process) => filter(() => { selection.process = process.replace(/^p/, ""); }));
+    const nodes = Array.from({ length: data.nodes }, (_, i) => element("option", { value: i + 1 }, data.nodeName(i + 1)));
+    const byNode = element("select", { id: "choose-node", "aria-label": "Node", onchange: () => filter(() => { selection.node = Number(byNode.value); }) },
+      element("option", { value: 0 }, "every node"), ...nodes);
+    const hideUseless = () => {
+      byKey.hidden = data.key.every((key) => key === data.key[0]);
+      byNode.hidden = data.node.every((node) => node === 0);
+    };
+    hideUseless();
+    dataListeners.push(hideUseless);
+    bar.append(byKey, byNode, byProcess);
     return bar;
+  }
+
+  /** A live page has more of the run. The whole run stays whole, and any other view stays where it is. */
+  function takeNewData() {
+    const old = laidOut;
+    if (view.from === 0 && view.to >= old.seconds) view.to = data.seconds;
+    // Of a long run the page has a sample, in which an operation may move or be missing.
+    const isSame = (process, i) => process === old.process[selected] && data.start(i) === old.start(selected);
+    selected = selected < 0 ? -1 : data.process.findIndex(isSame);
+    detail.textContent = selected < 0 ? "" : describe(selected);
+    picture.height = layOut();
+    selection.update();
+    picture.redraw();
+    table.show(view.from, view.to, true);
+    box.setAttribute("data-operations", data.count);
   }
 
   function filter(change) {
@@ -388,10 +435,11 @@ ready.then(() => {
     table.show(view.from, view.to);
   }
 
+  const height = layOut();
   box.querySelector(".noscript").remove();
   box.before(controls());
   const table = new OperationTable(selection, (i) => { select(i, true); box.focus(); });
-  detail.after(table.box);
+  detail.after(logs.box, table.box);
   table.show(view.from, view.to);
   const picture = new Picture(box, `Timeline of ${data.count} operations on ${data.lanes} lanes`, height);
   picture.start(draw);
@@ -402,8 +450,14 @@ ready.then(() => {
   picture.canvas.addEventListener("pointercancel", (event) => pointers.delete(event.pointerId));
   picture.canvas.addEventListener("pointerleave", () => { if (selected < 0) detail.textContent = ""; });
   picture.canvas.addEventListener("wheel", onWheel, { passive: false });
-  for (const link of document.querySelectorAll("#rounds a[data-from]")) {
-    link.addEventListener("click", () => show(Number(link.dataset.from) - 0.5, Number(link.dataset.to)));
-  }
+  document.addEventListener("click", (event) => {
+    const target = event.target;
+    if (target.matches("#rounds a[data-from]")) show(Number(target.dataset.from) - 0.5, Number(target.dataset.to));
+    if (target.id !== "to-logs") return;
+    event.preventDefault();
+    select(data.offending, true);
+    logs.box.scrollIntoView({ block: "end" });
+  });
+  dataListeners.push(takeNewData);
   box.setAttribute("data-operations", data.count);
 });

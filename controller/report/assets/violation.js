@@ -16,5 +16,6 @@ function showGuilty() {
   }
 }
 
+unlinkFilesIfAlone();
 showGuilty();
 document.addEventListener("toggle", showGuilty, true);

@@ -20,6 +20,7 @@
 #include <cctype>
 #include <limits>
 #include <set>
+#include <utility>
 
 namespace ordeal::report {
 namespace {
@@ -48,13 +49,13 @@ std::string keys_of(const Witness& witness) {
 
 class Writer {
  public:
-  Writer(const HistoryTable& history, const std::vector<LeaderInterval>& leaders, std::uint32_t nodes,
-         std::string_view key_noun)
+  Writer(const HistoryTable& history, std::vector<FaultRecord> faults,
+         const std::vector<LeaderInterval>& leaders, std::uint32_t nodes, std::string_view key_noun)
       : history_(history),
         leaders_(leaders),
         nodes_(nodes),
         key_noun_(key_noun),
-        faults_(faults_of(history)),
+        faults_(std::move(faults)),
         situation_(history, faults_, leaders_, nodes) {}
 
   Headline write(const Subject& subject) {
@@ -373,7 +374,13 @@ Headline make_headline(const HistoryTable& history, const std::vector<Finding>& 
                        std::string_view key_noun) {
   const Subject subject = choose_subject(findings);
   if (subject.finding == nullptr) return {};
-  return Writer(history, leaders, nodes, key_noun).write(subject);
+  return Writer(history, faults_of(history), leaders, nodes, key_noun).write(subject);
+}
+
+std::string headline_without_faults(const HistoryTable& history, const std::vector<Finding>& findings,
+                                    const std::vector<LeaderInterval>& leaders, std::uint32_t nodes) {
+  const Subject subject = choose_subject(findings);
+  return subject.finding == nullptr ? "" : Writer(history, {}, leaders, nodes, "").write(subject).text;
 }
 
 }  // namespace ordeal::report

@@ -6,6 +6,7 @@
 #include "checkers/checker.h"
 #include "controller/store/run_info.h"
 
+#include <string>
 #include <vector>
 
 namespace ordeal::report {
@@ -16,5 +17,11 @@ namespace ordeal::report {
 [[nodiscard]] Headline make_headline(const HistoryTable& history, const std::vector<Finding>& findings,
                                      const std::vector<LeaderInterval>& leaders, std::uint32_t nodes,
                                      std::string_view key_noun = "");
+
+/// Its text as if the history had no faults, for a caller who knows better which of them matter.
+[[nodiscard]] std::string headline_without_faults(const HistoryTable& history,
+                                                  const std::vector<Finding>& findings,
+                                                  const std::vector<LeaderInterval>& leaders,
+                                                  std::uint32_t nodes);
 
 }  // namespace ordeal::report

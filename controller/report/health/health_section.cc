@@ -1,6 +1,7 @@
 #include "controller/report/health/health_section.h"
 
 #include "controller/report/encode.h"
+#include "controller/report/headline/situation.h"
 #include "controller/report/health/disagreements.h"
 #include "controller/store/health_log.h"
 #include "controller/svg/svg.h"
@@ -9,14 +10,39 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace ordeal::report {
 namespace {
 
+constexpr int kSlicesMax = 120;
+
+/// What the clients of a node met during a short time.
+struct ClientSlice {
+  NodeId node;
+  Duration from;
+  Duration to;
+  ClientExperience met;
+};
+
+std::vector<ClientSlice> client_slices(const ClientView& clients, Duration end, std::uint32_t nodes) {
+  const Duration length = std::max(end / kSlicesMax, milliseconds(500));
+  std::vector<ClientSlice> slices;
+  for (std::uint32_t node = 1; node <= nodes; ++node) {
+    for (Duration from; from < end; from += length) {
+      const ClientExperience met = clients.during(from, from + length, NodeId(node));
+      if (met.requests > 0) slices.push_back({NodeId(node), from, from + length, met});
+    }
+  }
+  return slices;
+}
+
 /// Three strips for each node over one time axis. Worse is taller, so that colour is not needed to read it.
 class HealthFigure {
  public:
-  HealthFigure(Duration end, std::uint32_t nodes) : end_(std::max(end, seconds(1))), nodes_(nodes) {}
+  /// `width` is that of the time axis.
+  HealthFigure(Duration end, std::uint32_t nodes, int width)
+      : end_(std::max(end, seconds(1))), nodes_(nodes), width_(width) {}
 
   void add_band(const Disagreement& window) {
     body_ += svg::rect(x(window.from), 0, x(window.to) - x(window.from), bottom(), {"disagreed"});
@@ -33,23 +59,17 @@ class HealthFigure {
     bar(row(state.node, 1), state.at, span.to, level, peer_view_name(state.peers));
   }
 
-  void add_clients(const ClientView& clients, NodeId node) {
-    const Duration slice = std::max(end_ / kSlicesMax, milliseconds(500));
-    for (Duration from; from < end_; from += slice) {
-      const ClientExperience met = clients.during(from, from + slice, node);
-      if (met.requests == 0) continue;
-      bar(row(node, 2), from, from + slice,
-          met.failing ? kFailing
-          : met.slow  ? kSlow
-                      : kWell,
-          fmt::format("p99 {}, {} of {} failed", length_words(met.p99), met.failed, met.requests));
-    }
+  void add_clients(const ClientSlice& slice) {
+    const ClientExperience& met = slice.met;
+    const Level level = met.failing ? kFailing : met.slow ? kSlow : kWell;
+    bar(row(slice.node, 2), slice.from, slice.to, level,
+        fmt::format("p99 {}, {} of {} failed", length_words(met.p99), met.failed, met.requests));
   }
 
-  [[nodiscard]] std::string svg() const {
-    return svg::picture(kLeft + kWidth + 20, bottom() + 20,
-                        "Health check, peers and clients of each node over time", body_ + labels(),
-                        {"health"}, /*scales=*/true);
+  [[nodiscard]] Html html() const {
+    return Html::trusted(svg::picture(kLeft + width_ + 20, bottom() + 20,
+                                      "Health check, peers and clients of each node over time",
+                                      body_ + labels(), {"health"}, /*scales=*/true));
   }
 
  private:
@@ -61,13 +81,12 @@ class HealthFigure {
   static constexpr Level kSlow{"slow", 8};
   static constexpr Level kFailing{"failing", 14};
   static constexpr int kLeft = 120;
-  static constexpr int kWidth = 900;
   static constexpr int kRow = 17;
   static constexpr int kNode = 3 * kRow + 14;
-  static constexpr int kSlicesMax = 120;
+  static constexpr int kTickGapMin = 64;
 
   [[nodiscard]] double x(Duration at) const {
-    return kLeft + kWidth * std::min(at, end_).seconds() / end_.seconds();
+    return kLeft + width_ * std::min(at, end_).seconds() / end_.seconds();
   }
   [[nodiscard]] int bottom() const { return static_cast<int>(nodes_) * kNode; }
   /// The middle of a strip.
@@ -90,7 +109,7 @@ class HealthFigure {
         text += svg::text(30, row(node, strip++) + 4, who);
     }
     Duration step = seconds(1);
-    for (int factor = 5; step * 14 < end_; factor = 10 / factor) step = step * factor;
+    for (int factor = 5; step * (width_ / kTickGapMin) < end_; factor = 10 / factor) step = step * factor;
     for (Duration at; at <= end_; at += step)
       text += svg::text(x(at), bottom() + 14, fmt::format("{:.0f} s", at.seconds()), {"time"});
     return text;
@@ -98,6 +117,7 @@ class HealthFigure {
 
   Duration end_;
   std::uint32_t nodes_;
+  int width_;
   std::string body_;
 };
 
@@ -107,6 +127,35 @@ constexpr std::string_view kHowToReadHealth =
     "fails, a peer is disconnected from it, or a fifth of its requests fail. A gap means no data. In "
     "shaded areas, the health checks and the clients disagreed.";
 
+/// For a run without a disagreement. Its picture may still show red clients under a green health check.
+std::string unlisted_suffering(const std::vector<ClientSlice>& slices, const std::vector<HealthSpan>& spans,
+                               Duration end) {
+  std::set<NodeId> nodes;
+  Duration from = end;
+  Duration to;
+  for (const ClientSlice& slice : slices) {
+    const auto failed_then = [&](const HealthSpan& span) {
+      return span.state.node == slice.node && !span.state.healthy && span.state.at < slice.to &&
+             span.to > slice.from;
+    };
+    if (!(slice.met.failing || slice.met.slow) || std::ranges::any_of(spans, failed_then)) continue;
+    nodes.insert(slice.node);
+    from = std::min(from, slice.from);
+    to = std::max(to, std::min(slice.to, end));
+  }
+  if (nodes.empty()) return "No fault affected clients while every health check passed.";
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const NodeId node : nodes) names.push_back(node_name(node));
+  return fmt::format(
+      "At times between {:.1f} s and {:.1f} s, requests to {} were slow or failed although the node passed "
+      "its "
+      "health check. This does not count as a gray failure. For that, requests must suffer for a second or "
+      "more "
+      "of a fault, while all nodes run and pass their checks.",
+      from.seconds(), to.seconds(), join_words(names));
+}
+
 }  // namespace
 
 SectionContent health_section(const ReportFacts& facts) {
@@ -114,30 +163,33 @@ SectionContent health_section(const ReportFacts& facts) {
   if (info.health.empty()) return {};
   const std::vector<HealthSpan> spans = health_spans(info.health, facts.digest.end);
   const ClientView clients(facts.input.history, facts.digest, facts.faults);
-  HealthFigure figure(facts.digest.end, info.nodes);
-  std::string items;
-  for (const Disagreement& found : find_disagreements(spans, clients, facts.faults, info.nodes)) {
-    figure.add_band(found);
-    items += fmt::format(R"(<li data-testid="disagreement">{}{}</li>)",
-                         found.gray ? "<strong>Gray failure.</strong> " : "", escape_html(found.text));
-  }
-  for (const HealthSpan& span : spans) figure.add_span(span);
-  for (std::uint32_t node = 1; node <= info.nodes; ++node) figure.add_clients(clients, NodeId(node));
-  std::string said = items.empty() ? "<p>No fault affected clients while every health check passed.</p>"
-                                   : R"(<ul class="reasons">)" + items + "</ul>";
+  const std::vector<ClientSlice> slices = client_slices(clients, facts.digest.end, info.nodes);
+  const std::vector<Disagreement> disagreements =
+      find_disagreements(spans, clients, facts.faults, info.nodes);
+  const auto draw = [&](int width) {
+    HealthFigure figure(facts.digest.end, info.nodes, width);
+    for (const Disagreement& found : disagreements) figure.add_band(found);
+    for (const HealthSpan& span : spans) figure.add_span(span);
+    for (const ClientSlice& slice : slices) figure.add_clients(slice);
+    return figure.html();
+  };
+  Html items;
+  for (const Disagreement& found : disagreements)
+    items += markup(R"(<li data-testid="disagreement">{}{}</li>)",
+                    found.gray ? markup("<strong>Gray failure.</strong> ") : Html(), found.text);
+  Html said = items.empty() ? markup("<p>{}</p>", unlisted_suffering(slices, spans, facts.digest.end))
+                            : markup(R"(<ul class="reasons">{}</ul>)", items);
   if (!clients.calm_p99())
-    said += "<p>There were too few requests in fault-free periods to tell which ones were slow.</p>";
-  return {
-      "Health check, peers and clients",
-      fmt::format(
-          R"(<p class="lead">{}</p><div class="scroll" tabindex="0" role="group" aria-label="Health over time">{}</div>{})",
-          kHowToReadHealth, figure.svg(), said)};
+    said += markup("<p>There were too few requests in fault-free periods to tell which ones were slow.</p>");
+  return {"Health check, peers and clients",
+          markup(R"(<p class="lead">{}</p>{}{})", kHowToReadHealth,
+                 wide_or_narrow("Health over time", draw(900), draw(220)), said)};
 }
 
-std::string gray_notice(const ReportFacts& facts) {
+Html gray_notice(const ReportFacts& facts) {
   const std::size_t count = facts.verdict.gray_failures.size();
-  if (count == 0) return "";
-  return fmt::format(
+  if (count == 0) return {};
+  return markup(
       R"(<p class="notice" data-testid="gray"><a href="#health">{}</a>: requests were slow or failed while every health check passed.</p>)",
       count_words(count, "gray failure", "gray failures"));
 }

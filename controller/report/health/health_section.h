@@ -9,6 +9,6 @@ namespace ordeal::report {
 /// Empty when nobody watched the nodes' health.
 [[nodiscard]] SectionContent health_section(const ReportFacts& facts);
 /// For the top of the report. Empty when there was no gray failure.
-[[nodiscard]] std::string gray_notice(const ReportFacts& facts);
+[[nodiscard]] Html gray_notice(const ReportFacts& facts);
 
 }  // namespace ordeal::report

@@ -88,6 +88,38 @@ TEST(LogLines, ALineCountsByItsTimeAndItsAbsenceFromTheBaseline) {
   EXPECT_EQ(lines.front().at, seconds(12));
 }
 
+TEST(TimedLines, ALongLogKeepsItsRareLinesAndThoseOfTheFocus) {
+  const test::TemporaryDirectory run;
+  const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
+  std::filesystem::create_directories(logs);
+  std::ofstream log(logs / "node-db-1.log");
+  log << "generated password" << std::endl;
+  const WallTime zero(1'795'600'000'000'000'000);
+  RoundLogs times(logs, {"web-1", "db-1"}, zero);
+  for (int second = 1; second <= 50; ++second) {
+    for (int i = 0; i < 1000; ++i) log << (second == 7 && i == 1 ? "disk full" : "served") << "\n";
+    log.flush();
+    times.note_sizes(seconds(second));
+  }
+  log << "stopped" << std::endl;
+  times.count_lines();
+  std::ofstream(logs.parent_path() / kLogLinesFile) << times.print_times();
+
+  const report::NodeLogs timed =
+      RoundLogs::read(run.path(), logs, {"web-1", "db-1"}).timed_lines(seconds(30));
+
+  EXPECT_EQ(timed.zero, zero);
+  ASSERT_EQ(timed.logs.size(), 1U);
+  EXPECT_EQ(timed.logs.front().node, NodeId(2));
+  const std::vector<report::TimedLine>& lines = timed.logs.front().lines;
+  EXPECT_LT(lines.size(), 10'000U);
+  EXPECT_EQ(lines.front().number, 2U) << "what a node says at its start may be secret";
+  EXPECT_EQ(std::ranges::count(lines, seconds(30), &report::TimedLine::seen), 1000);
+  EXPECT_GT(std::ranges::count(lines, seconds(45), &report::TimedLine::seen), 100);
+  EXPECT_THAT(lines, testing::Contains(testing::FieldsAre(6003, seconds(7), "disk full")));
+  EXPECT_THAT(lines.back(), testing::FieldsAre(50'002, std::nullopt, "stopped"));
+}
+
 class LogsOfRounds : public ::testing::Test {
  protected:
   LogsOfRounds() {

@@ -7,6 +7,9 @@ import subprocess
 PROGRAM = shutil.which("chromium-headless-shell") or shutil.which("chromium")
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--remote-debugging-pipe"]
+# The browser itself acts on these keys only if it gets their codes.
+NATIVE_KEYS = {"Enter": {"windowsVirtualKeyCode": 13, "text": "\r"}, "Escape": {"windowsVirtualKeyCode": 27},
+               " ": {"windowsVirtualKeyCode": 32, "text": " "}}
 
 
 class Browser:
@@ -20,6 +23,9 @@ class Browser:
         self.session = self.call("Target.attachToTarget", flatten=True, **target)
         for domain in "Page", "Runtime", "Log":
             self.call(domain + ".enable")
+        self.resize(width, height)
+
+    def resize(self, width, height):
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1,
                   mobile=False)
 
@@ -60,21 +66,40 @@ class Browser:
 
     def open(self, url):
         for address in "about:blank", url:
-            self.events.clear()
-            self.call("Page.navigate", url=address)
-            while "Page.loadEventFired" not in self.events:
-                self.receive()
+            self.load_by(lambda: self.call("Page.navigate", url=address))
 
     def press(self, *keys):
         for key in keys:
-            self.call("Input.dispatchKeyEvent", type="keyDown", key=key, modifiers=8 * key.isupper())
+            for kind in "keyDown", "keyUp":
+                self.call("Input.dispatchKeyEvent", type=kind, key=key, modifiers=8 * key.isupper(),
+                          **NATIVE_KEYS.get(key, {}))
 
     def click(self, selector, share=0.5):
         """With the mouse, at this share of the element's width."""
+        self.evaluate(f"document.querySelector({selector!r}).scrollIntoView({{block: 'nearest'}})")
         box = self.evaluate(f"document.querySelector({selector!r}).getBoundingClientRect().toJSON()")
         for kind in "mousePressed", "mouseReleased":
             self.call("Input.dispatchMouseEvent", type=kind, button="left", clickCount=1,
                       x=box["x"] + share * box["width"], y=box["y"] + box["height"] / 2)
+
+    def load_by(self, action, *arguments):
+        """Calls a method that makes the browser load a page, and waits for that page."""
+        self.events.clear()
+        action(*arguments)
+        while "Page.loadEventFired" not in self.events:
+            self.receive()
+
+    def type(self, selector, text):
+        self.click(selector)
+        self.call("Input.insertText", text=text)
+
+    def choose(self, selector, value):
+        """An option of a menu."""
+        self.evaluate(f"""{{ const menu = document.querySelector({selector!r});
+            menu.value = {value!r}; menu.dispatchEvent(new Event('change')); }}""")
+
+    def texts(self, selector):
+        return self.evaluate(f"Array.from(document.querySelectorAll({selector!r}), (it) => it.textContent)")
 
     def text(self, selector):
         return self.evaluate(f"document.querySelector({selector!r}).textContent")

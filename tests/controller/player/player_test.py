@@ -14,6 +14,7 @@ import test_main
 from browser import PROGRAM, Browser
 
 HERE = pathlib.Path(__file__).resolve().parent
+SOURCE = HERE.parents[2]
 ORDEAL = os.path.abspath(os.environ["ORDEAL"])
 ENVIRONMENT = os.environ | {"PATH": os.path.dirname(sys.executable) + ":" + os.environ["PATH"]}
 TURNS = ("became-leader", "stepped-down")
@@ -50,6 +51,12 @@ def ordeal(words, *codes):
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     assert done.returncode in codes, f"{words}\n{done.stdout}"
     return done.stdout
+
+
+def plants(letter):
+    names = re.findall(rf"(?m)^({letter}\d+) ", ordeal("list bugs", 0))
+    assert names
+    return names
 
 
 def press(*keys):
@@ -189,6 +196,23 @@ class StaleRead(Case):
         browser.click(f'#flights [data-message="m{vote}"]')
         self.assertEqual(browser.text("dialog[open] h2"), f"{sent['from']} → {sent['to']}")
 
+    def test_space_plays_after_a_click_and_the_focus_returns_from_a_message(self):
+        self.r9.open("#violation")
+        browser.click("#previous-leader")
+        step = press()["step"]
+        browser.click("#story button")
+        browser.press("Escape")
+        browser.wait("document.activeElement.matches('#story button')")
+        browser.press("Enter")
+        browser.click("dialog[open] button:last-child")
+        browser.wait("document.activeElement.matches('#story button')")
+        browser.click("#back")
+        self.assertEqual(press("ArrowRight")["step"], step)
+        press(" ")
+        self.assertEqual(browser.text("#play"), "Pause")
+        self.assertGreaterEqual(press(" ")["step"], step)
+        self.assertEqual(browser.text("#play"), "Play")
+
     def test_served_report_leads_to_the_player(self):
         # The server also ends if this process is killed.
         command = ["setpriv", "--pdeathsig", "KILL", ORDEAL, "serve", "--port", "0"]
@@ -235,7 +259,7 @@ class Simulated(Case):
         expected = {
             "raft": r"leader.*term \d.*commit index [1-9].*#\d+ term \d+r\d+=.*r\d+ = \d",
             "multipaxos": r"leader.*promised ballot \d\.\d.*chosen up to [1-9].*#\d+ term",
-            "crdt": r"version vector [1-9].* = [\[\d]",
+            "crdt": r"version vector [1-9].*clock offset \+\d.* = \d+ at \d\d:",
             "redlock": r"granted locks [1-9].* left",
             "single-copy": r"commands [1-9].* = \d",
             "service": r"queue \d.*busy workers \d+ of.*completed [1-9].* = \d",
@@ -282,9 +306,8 @@ class Simulated(Case):
         self.assertEqual(press("End")["nodes"]["n2"]["role"], "follower")
 
     def test_five_nodes_fit_a_small_laptop(self):
-        size = {"deviceScaleFactor": 1, "mobile": False}
-        browser.call("Emulation.setDeviceMetricsOverride", width=1366, height=768, **size)
-        self.addCleanup(browser.call, "Emulation.setDeviceMetricsOverride", width=1440, height=900, **size)
+        browser.resize(1366, 768)
+        self.addCleanup(browser.resize, 1440, 900)
         for plan in "plants/R9", "plants/B1":
             Run(f"sim --plan {plan} --stop-at-violation", 0, 1).open()
             browser.click("#scrub", 0.75)
@@ -325,6 +348,137 @@ class Simulated(Case):
         plan.write_text(plan.read_text().replace("nodes: 3", "nodes: 5"))
         self.assertIn("another history", ordeal("player", 254))
         self.assertEqual(run.page.read_bytes(), page)
+
+
+class Causes(Case):
+    def violation(self, plant, *flags):
+        run = Run(f"sim --plan plants/{plant} --seed 1 {' '.join(flags)}", 1)
+        run.open("#violation")
+        return run, browser.text("#caption"), " ".join(browser.texts("#evidence li"))
+
+    def check_faults(self, run, caption):
+        """Repeats the run without each fault that the caption blames, or else without all."""
+        kind = re.search(r"failed the check \S+", run.output)[0]
+        violated = json.loads((run.path / "verdict.json").read_text())["violation"]["time_ns"] / 1e9
+        plan = (SOURCE / f"plans/plants/{run.path.parent.name}.yaml").read_text()
+        phases = json.loads((run.path / "run.json").read_text())["phases"]
+        load, = (phase["from_ns"] / 1e9 for phase in phases if phase["name"].startswith("load"))
+        events = {found[0]: load + float(found[1]) / (1000 if found[2] else 1)
+                  for found in re.finditer(r" *- \{at: ([\d.]+)(m?)s.*\n", plan)}
+        later = [line for line, at in events.items() if at > violated]
+
+        def fails_without(lines):
+            text = re.sub(r"(?m)^expect:.*", "", plan)
+            for line in lines + later:
+                text = text.replace(line, "")
+            (folder / "plan.yaml").write_text(re.sub(r"faults:\n  events:\n(?!    )", "", text))
+            return kind in ordeal("sim --plan plan.yaml --seed 1 --no-store", 0, 1, 2)
+
+        told, _, cause = caption.partition(" With this seed, ")
+        blamed = re.findall(r"the (\w+) fault(?: \((.*?)\))? at ([\d.]+) s", cause)
+        for fault, shape, time in blamed:
+            line, = (line for line, at in events.items()
+                     if f"fault: {fault}" in line and shape in line and abs(at - float(time)) < 0.006)
+            self.assertFalse(fails_without([line]), line)
+        if run.faults and not blamed:
+            self.assertEqual(fails_without(list(events)), cause == "it also happens without any fault.")
+        if len(blamed) + len(later) < len(events):
+            self.assertNotRegex(told, "fault|paused|cut off|skewed|Meanwhile|At that time")
+
+    def test_each_bug_of_the_crdts_shows_its_data_and_blames_only_needed_faults(self):
+        stamp = r"\d\d:\d\d:\d\d\.\d{3}"
+        ordered = rf"write key x\d = \d+ → ok, timestamp {stamp}.*read .*, timestamp {stamp}.*offsets"
+        diverged = rf"Key \w+ differs: .*update n\d/\d+ at {stamp}"
+        expected = {"C7": ordered, "C8": ordered, "C13": ordered, "C14": ordered,
+                    "C12": r"key n\d is -?\d+ on n.*-?\d+ on n"}
+        for plant in plants("C"):
+            with self.subTest(plant):
+                run, caption, evidence = self.violation(plant)
+                self.assertRegex(evidence, expected.get(plant, diverged))
+                self.check_faults(run, caption)
+
+    def test_each_bug_of_redlock_shows_its_data_and_blames_only_needed_faults(self):
+        for plant in plants("L"):
+            with self.subTest(plant):
+                run, caption, evidence = self.violation(plant)
+                self.assertRegex(evidence, r"The grants are .*process \d" if plant == "L11" else
+                                 r"process \d+: .*, token \d+.*process \d+: .*, token \d+.*key data/l1 is")
+                self.assertNotRegex(browser.text("main"), r"\bp\d|client \d")
+                self.check_faults(run, caption)
+
+    def test_a_late_write_shows_its_request_and_the_fence_that_it_passed(self):
+        run, _, evidence = self.violation("L9")
+        late = next(op for op in run.history if op["time"] == press()["time"] and op["type"] == "ok")
+        fence = re.search(r"key fence/l1 is (\d+)", evidence)
+        self.assertGreater(int(fence[1]), late["fence"])
+        stories = "\n".join(press("ArrowLeft")["story"] for _ in range(25))
+        self.assertIn(f"process {late['process']} sends write data/l1 = {late['fence']}:{late['value'][1]} "
+                      "without a token to n1, n2, n3, n4, n5", stories)
+
+    def test_a_message_of_a_crdt_has_its_key_value_and_timestamp(self):
+        self.violation("C6")
+        stories = "\n".join(press("ArrowLeft")["story"] for _ in range(40))
+        self.assertRegex(stories, r"n\d sends \w+=\S+ at \d\d:\d\d:\d\d\.\d{3}")
+
+    def test_the_log_opens_at_the_slot_and_nothing_is_hidden(self):
+        browser.resize(1366, 768)
+        self.addCleanup(browser.resize, 1440, 900)
+        _, caption, evidence = self.violation("P11")
+        slot = re.search(r"slot (\d+)", caption)[1]
+        entries = browser.texts(".entry.focus")
+        self.assertGreater(len(set(entries)), 1)
+        self.assertTrue(all(entry.startswith(f"#{slot} ") for entry in entries), entries)
+        self.assertRegex(evidence, rf"Entry {slot} is .*committed")
+        story = "document.querySelector('#story')"
+        self.assertEqual(*browser.evaluate(f"[{story}.scrollHeight, {story}.clientHeight]"))
+
+    def test_a_seed_sweep_names_its_player(self):
+        run = Run("sim --plant R5 --seeds 1..100", 1)
+        self.assertEqual((folder / re.search(r"(?m)^player: (.*)", run.output)[1]).resolve(), run.page)
+        run.open("#violation")
+        self.assertRegex(browser.text("h1"), r"^raft, random plan of seed \d+$")
+        overprinted = """(() => {
+          const flag = document.querySelector(".flag").getBoundingClientRect();
+          return [...document.querySelectorAll(".tick:not(.crowded)")].map((it) => it.getBoundingClientRect())
+            .filter((tick) => tick.left < flag.right && flag.left < tick.right).length;
+        })()"""
+        browser.wait(f"{overprinted} == 0")
+
+
+class Report(Case):
+    def open_report(self, run):
+        browser.open((run.path / "report.html").as_uri())
+        browser.wait("document.querySelector('#timeline-view canvas')")
+
+    def test_the_keys_keep_to_the_filter(self):
+        self.open_report(Run("sim --plan plants/C4 --seed 1", 1))
+        browser.click("#operations summary")
+        nodes = set()
+        for node in range(1, 6):
+            browser.choose("#choose-node", str(node))
+            browser.evaluate("document.querySelector('#timeline-view').focus()")
+            browser.press("Escape", "0", "n", "n", "p")
+            if detail := browser.text("#timeline-detail"):
+                self.assertIn(f" · n{node}", detail)
+                nodes.add(node)
+        self.assertTrue(0 < len(nodes) < 5, nodes)
+        browser.type("input[placeholder='every process']", "n1")
+        browser.press("Enter")
+        self.assertIn("passes the filters", browser.text("[data-testid=operations-place]"))
+
+    def test_a_long_offending_operation_is_zoomed_to_and_fits_a_phone(self):
+        self.open_report(Run("sim --plan plants/L9 --seed 1", 1))
+        browser.click("#operations summary")
+        browser.wait("document.querySelector('#operations td')")
+        whole = browser.text("[data-testid=operations-place]")
+        browser.click("[aria-label='Show the offending operation']")
+        self.assertNotEqual(browser.text("[data-testid=operations-place]"), whole)
+        browser.resize(400, 800)
+        self.addCleanup(browser.resize, 1440, 900)
+        edges = browser.evaluate("""[...document.querySelectorAll('#locks text')]
+            .filter((it) => it.checkVisibility())
+            .map((it) => it.getBoundingClientRect()).flatMap((box) => [box.left, box.right])""")
+        self.assertTrue(0 <= min(edges) < max(edges) <= 400, edges)
 
 
 class Maelstrom(Case):

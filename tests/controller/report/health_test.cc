@@ -85,6 +85,16 @@ TEST(Health, WhatTheHealthCheckSawIsNotGray) {
   EXPECT_THAT(make_verdict(input).gray_failures, IsEmpty());
 }
 
+TEST(Health, RedClientsUnderAGreenCheckAreToldEvenIfTheyAreNoGrayFailure) {
+  constexpr std::string_view kAllWell = "No fault affected clients";
+  EXPECT_THAT(*render_report(run_with({})), HasSubstr(kAllWell));
+  ReportInput input = run_with({.fails_one_in = 1});
+  input.info.health.push_back({NodeId(1), seconds(7), false, PeerView::kFine});
+  const std::string html = *render_report(input);
+  EXPECT_THAT(html, HasSubstr("between 4.0 s and 8.0 s, requests to n2 were slow or failed"));
+  EXPECT_THAT(html, testing::Not(HasSubstr(kAllWell)));
+}
+
 TEST(Health, APartitionIsToldInTheSectionAlone) {
   const ReportInput input = run_with({.fails_one_in = 1, .kind = "partition"});
   EXPECT_THAT(make_verdict(input).gray_failures, IsEmpty());

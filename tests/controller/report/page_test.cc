@@ -6,6 +6,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <functional>
+#include <type_traits>
+
 namespace ordeal::report {
 namespace {
 
@@ -27,13 +30,31 @@ std::vector<std::string> linked_ids(std::string_view html) {
   return values_after(html.substr(0, html.find("</nav>")), R"(<li><a href="#)");
 }
 
+static_assert(!std::is_constructible_v<Html, std::string>);
+static_assert(!std::is_constructible_v<Html, const char*>);
+static_assert(!std::is_invocable_v<std::plus<>, Html, std::string>);
+static_assert(!std::is_assignable_v<decltype(SectionContent::body)&, std::string>);
+
+TEST(Markup, EscapesEveryArgumentThatIsNotHtml) {
+  EXPECT_EQ(markup("{} {} {} {}", "<", std::string("&"), '>', std::string_view("<\"'")).source(),
+            "&lt; &amp; &gt; &lt;&quot;&#39;");
+  EXPECT_EQ(markup("<p>{} {:.1f}</p>", markup("<b>{}</b>", "<"), 1.5).source(), "<p><b>&lt;</b> 1.5</p>");
+}
+
+TEST(Markup, ATableEscapesItsTextsAndKeepsItsHtml) {
+  EXPECT_THAT(
+      cards_table("<", {"\""}, {{"<i>"}, {markup("<i></i>")}}).source(),
+      testing::AllOf(HasSubstr("<caption>&lt;<"), HasSubstr(R"(<td data-label="&quot;">&lt;i&gt;</td>)"),
+                     HasSubstr("><i></i></td>")));
+}
+
 TEST(Page, LinksItsSectionsInOrderAndLeavesOutEmptyOnes) {
-  const std::string html = render_page(
-      {.title = "Lesson",
-       .heading = "Quorums",
-       .summary = "<p>Start here.</p>",
-       .sections = {
-           {"b", "B", {"Second letter", "<p>b</p>"}}, {"none", "None", {}}, {"a", "A", {"First", ""}}}});
+  const std::string html = render_page({.title = "Lesson",
+                                        .heading = "Quorums",
+                                        .summary = markup("<p>Start here.</p>"),
+                                        .sections = {{"b", "B", {"Second letter", markup("<p>b</p>")}},
+                                                     {"none", "None", {}},
+                                                     {"a", "A", {"First", {}}}}});
   EXPECT_THAT(linked_ids(html), ElementsAre("b", "a"));
   EXPECT_THAT(values_after(html, R"(<section id=")"), ElementsAre("b", "a"));
   EXPECT_THAT(html, HasSubstr("<p>Start here.</p><nav"));
@@ -52,7 +73,7 @@ TEST(Page, HasNoScriptOrNavigationUnlessAsked) {
 TEST(Page, EscapesEverythingThatIsText) {
   const std::string text = "\"><blink>";
   const std::string html = render_page(
-      {.title = text, .heading = text, .sections = {{text, text, {text, ""}}}, .data = R"(["<blink>"])"});
+      {.title = text, .heading = text, .sections = {{text, text, {text, {}}}}, .data = R"(["<blink>"])"});
   EXPECT_THAT(html, Not(HasSubstr("<blink>")));
   EXPECT_THAT(html, HasSubstr("<h1>&quot;&gt;&lt;blink&gt;</h1>"));
 }

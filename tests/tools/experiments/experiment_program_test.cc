@@ -282,6 +282,19 @@ TEST_F(ExperimentProgram, ShowsTheRivalOnThePageOfAPublishedClaim) {
       AllOf(HasSubstr("The rival setting"), HasSubstr("N % load"), Not(HasSubstr("Goodput over time"))));
 }
 
+TEST_F(ExperimentProgram, AChartCountsTheRunsThatBreakABoundOnEveryRun) {
+  EXPECT_THAT(
+      read_file(fs::path(ORDEAL_SOURCE_DIR) / "docs/claims/cliff-at-71.svg"),
+      AllOf(HasSubstr(">runs outside the green area<"), HasSubstr(">11 of 30<"), Not(HasSubstr("median"))));
+}
+
+TEST_F(ExperimentProgram, AnEpisodeNeedsNoCapitals) {
+  const auto listed = [&](const std::string& id) {
+    return run_program({"ordeal", "claims", id, "--store", path("store")}).out;
+  };
+  EXPECT_THAT(listed("s1.e05"), AllOf(listed("S1.E05"), HasSubstr("cliff-at-71")));
+}
+
 TEST_F(ExperimentProgram, DropsAPublishedResultWhoseProgramHasChanged) {
   fs::copy(fs::path(ORDEAL_SOURCE_DIR) / "claims", path("claims"), fs::copy_options::recursive);
   const auto listed = [&] {

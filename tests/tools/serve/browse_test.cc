@@ -1,5 +1,6 @@
 #include "tools/serve/browse.h"
 
+#include "controller/report/page.h"
 #include "controller/store/live.h"
 #include "os/files.h"
 #include "tests/controller/report/sample.h"
@@ -134,6 +135,58 @@ TEST_F(Browse, SearchesBySeveralWords) {
   EXPECT_THAT(get("/?q=raft+nowhere").body, HasSubstr("No run has all these words."));
 }
 
+TEST_F(Browse, SearchesWhatTheRowsShow) {
+  const auto found = [&](const std::string& words) {
+    std::vector<std::string> ids;
+    for (const RunEntry& run : select_runs(store_.list(wall_now()).value(), {.text = words}))
+      ids.push_back(run.id);
+    return ids;
+  };
+  const RunEntry invalid = store_.find(invalid_, wall_now()).value();
+  EXPECT_THAT(found("valid"), ElementsAre(valid_));
+  EXPECT_THAT(found(invalid.verdict.value().headline.kind + " invalid"), ElementsAre(invalid_));
+  EXPECT_THAT(found(to_iso_text(invalid.info.value().started).substr(0, 10)), ::testing::Contains(invalid_));
+}
+
+TEST_F(Browse, ATickedRunOutlastsASearch) {
+  const std::string body = get("/?q=valid&run=" + invalid_).body;
+  EXPECT_THAT(body, HasSubstr("Compare " + invalid_ + "\" checked"));
+  EXPECT_THAT(body, HasSubstr("Compare " + valid_ + "\">"));
+}
+
+TEST_F(Browse, ARowCountsOnlyTheFaultsThatTookEffect) {
+  VerdictRecord verdict = store_.find(valid_, wall_now()).value().verdict.value();
+  verdict.faults.asked = verdict.faults.verified = 15;
+  verdict.faults.idle = 1;
+  ASSERT_TRUE(RunDirectory(store_.root() / valid_, valid_).write_verdict(verdict).ok());
+  EXPECT_THAT(get("/").body, HasSubstr(">14 of 15<"));
+}
+
+TEST_F(Browse, RefusesAComparisonOfWhatIsNotTwoRuns) {
+  EXPECT_EQ(get("/runs/compare").status, 400);
+  EXPECT_EQ(get("/runs/compare?run=" + valid_ + "&run=" + valid_).status, 400);
+  EXPECT_EQ(get("/runs/compare?run=" + valid_ + "&run=../secret").status, 404);
+}
+
+TEST_F(Browse, ShowsTheComparisonOfATourAsAPageWithAWayBack) {
+  const std::string url = "/runs/" + valid_ + "/comparison.html";
+  const std::string page = render_page({.title = "Comparison", .heading = "Comparison"});
+  ASSERT_TRUE(os::replace_file(store_.root() / valid_ / "comparison.html", page).ok());
+  EXPECT_THAT(get("/").body, HasSubstr(url));
+  EXPECT_EQ(get(url).header("Content-Type"), "text/html; charset=utf-8");
+  EXPECT_THAT(content(get(url)), HasSubstr("<a href=\"/\">"));
+  EXPECT_EQ(content(get("/files/" + valid_ + "/comparison.html")), page);
+}
+
+TEST_F(Browse, ARunWithoutProgressIsStartingOrBeingChecked) {
+  const RunDirectory run = store_.create("now", WallTime(1'795'600'000'000'000'000)).value();
+  const auto page = [&] { return get("/runs/" + run.id() + "/").body; };
+  EXPECT_THAT(page(), ::testing::AllOf(HasSubstr(">Starting<"), HasSubstr("refresh-seconds\""),
+                                       Not(HasSubstr("run.json"))));
+  ASSERT_TRUE(os::replace_file(run.path() / file_names::kHistory, "{}\n").ok());
+  EXPECT_THAT(page(), HasSubstr(">Checking<"));
+}
+
 TEST_F(Browse, SortsByQueryParameters) {
   const std::string by_length = get("/?sort=duration").body;
   EXPECT_LT(by_length.find(valid_), by_length.find(invalid_)) << "the longer run first";
@@ -144,7 +197,7 @@ TEST_F(Browse, SortsByQueryParameters) {
 
 TEST_F(Browse, WhatIsSearchedForIsShownAsText) {
   const std::string body = get("/?q=%3Cscript%3Ealert(1)%3C/script%3E%22").body;
-  EXPECT_THAT(body, Not(HasSubstr("<script")));
+  EXPECT_THAT(body, Not(HasSubstr("<script>alert")));
   EXPECT_THAT(body, HasSubstr("&lt;script&gt;"));
 }
 
@@ -152,7 +205,7 @@ TEST_F(Browse, NamesOfRunsAreShownAsText) {
   ReportInput input = make_sample({.length = seconds(1)});
   input.info.name = "<script>alert(1)</script>\"&";
   add(input);
-  EXPECT_THAT(get("/").body, Not(HasSubstr("<script")));
+  EXPECT_THAT(get("/").body, Not(HasSubstr("<script>alert")));
 }
 
 TEST_F(Browse, ShowsARunAndLinksItsFiles) {
@@ -250,7 +303,7 @@ TEST_F(Browse, RefusesToBeAskedUnderAnotherName) {
 }
 
 TEST_F(Browse, EveryAnswerHasThePolicies) {
-  for (const std::string target : {"/", "/style.css", "/metrics", "/none", "/runs/x/y/", "/healthz"}) {
+  for (const std::string target : {"/", "/runs/compare", "/metrics", "/none", "/runs/x/y/", "/healthz"}) {
     const BrowseResponse response = get(target);
     EXPECT_EQ(response.header("X-Content-Type-Options"), "nosniff") << target;
     EXPECT_THAT(std::string(response.header("Content-Security-Policy")), HasSubstr("default-src 'none'"))

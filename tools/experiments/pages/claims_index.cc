@@ -16,7 +16,8 @@
 namespace ordeal::experiments {
 namespace {
 
-using report::escape_html;
+using report::Html;
+using report::markup;
 
 ClaimList in_order_of_episodes(const Series& series, const std::vector<MeasuredClaim>& claims) {
   ClaimList ordered;
@@ -32,10 +33,10 @@ bool is_stated(const MeasuredClaim* claim) {
   return claim->experiment.claim->stance.value_or(Stance::kNotInEpisode) != Stance::kNotInEpisode;
 }
 
-std::string statement_link(const MeasuredClaim& claim) {
-  std::string statement = escape_html(question_of(claim.experiment));
-  if (claim.shown().leading() == nullptr) return statement;
-  return fmt::format(R"(<a href="{}">{}</a>)", page_of(claim), statement);
+Html statement_link(const MeasuredClaim& claim) {
+  const std::string statement = question_of(claim.experiment);
+  if (claim.shown().leading() == nullptr) return report::Content(statement);
+  return markup(R"(<a href="{}">{}</a>)", page_of(claim), statement);
 }
 
 /// The outcome, or the verdict of a claim without a stance. Requires: it was measured.
@@ -63,73 +64,70 @@ ClaimList own_claims_of(const Episode& episode, const std::vector<MeasuredClaim>
   return own;
 }
 
-std::string claim_html(const MeasuredClaim& claim) {
+Html claim_html(const MeasuredClaim& claim) {
   const Experiment& experiment = claim.experiment;
   const Judgement* leading = claim.shown().leading();
   if (leading == nullptr) {
-    return fmt::format("<p>{}<br><small>Not measured yet. Run <code>ordeal claims run {}</code>.</small></p>",
-                       statement_link(claim), experiment.name);
+    return markup("<p>{}<br><small>Not measured yet. Run <code>ordeal claims run {}</code>.</small></p>",
+                  statement_link(claim), experiment.name);
   }
   std::string source = fmt::format("{} {}", claim.is_own() ? "Your result." : "A published result.",
                                    standing_sentences(experiment, claim.shown()));
   if (claim.is_own() && claim.published.leading() != nullptr)
     source += fmt::format(" The published answer: {}.", answer_words(claim, claim.published));
-  return fmt::format("<p>{}<br><strong>{}.</strong> {}<br><small>{}</small></p>", statement_link(claim),
-                     escape_html(answer_words(claim, claim.shown())),
-                     escape_html(answer_details(claim, claim.shown())), escape_html(source));
+  return markup("<p>{}<br><strong>{}.</strong> {}<br><small>{}</small></p>", statement_link(claim),
+                answer_words(claim, claim.shown()), answer_details(claim, claim.shown()), source);
 }
 
-std::string episode_row(const std::string& heading, const std::string& html) {
-  return fmt::format(R"(<tr><th scope="row">{}</th><td>{}</td></tr>)", heading, html);
+Html episode_row(const Html& heading, const Html& html) {
+  return markup(R"(<tr><th scope="row">{}</th><td>{}</td></tr>)", heading, html);
 }
 
-std::string episode_table(const std::string& rows) {
-  return R"(<table class="episodes"><tbody>)" + rows + "</tbody></table>";
+Html episode_table(const Html& rows) {
+  return markup(R"(<table class="episodes"><tbody>{}</tbody></table>)", rows);
 }
 
-std::string claims_table(const Series& series, const ClaimList& claims) {
-  std::string rows;
+Html claims_table(const Series& series, const ClaimList& claims) {
+  Html rows;
   for (const MeasuredClaim* claim : claims) {
     const std::vector<std::string>& ids = claim->experiment.claim->episodes;
     const auto first = std::ranges::find(series.episodes, ids.front(), &Episode::id);
-    rows += episode_row(
-        fmt::format("{}<br><small>{}</small>", escape_html(fmt::format("{}", fmt::join(ids, ", "))),
-                    escape_html(first->topic)),
-        claim_html(*claim));
+    rows += episode_row(markup("{}<br><small>{}</small>", fmt::to_string(fmt::join(ids, ", ")), first->topic),
+                        claim_html(*claim));
   }
   return episode_table(rows);
 }
 
-std::string episodes_table(const Series& series, const std::vector<MeasuredClaim>& claims) {
-  std::string rows;
+Html episodes_table(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  Html rows;
   for (const Episode& episode : series.episodes) {
-    std::string html;
+    Html html;
     for (const std::string& erratum : episode.errata)
-      html += "<p><strong>Corrected without an experiment.</strong> " + escape_html(erratum) + "</p>";
+      html += markup("<p><strong>Corrected without an experiment.</strong> {}</p>", erratum);
     for (const MeasuredClaim* claim : claims_of(episode, claims)) {
-      html +=
-          is_related(episode, *claim) ? "<p>Related: " + statement_link(*claim) + "</p>" : claim_html(*claim);
+      html += is_related(episode, *claim) ? markup("<p>Related: {}</p>", statement_link(*claim))
+                                          : claim_html(*claim);
     }
     for (const auto& [title, path] : episode.examples)
-      html += fmt::format("<p>Example: {}, in <code>{}</code>.</p>", escape_html(title), escape_html(path));
+      html += markup("<p>Example: {}, in <code>{}</code>.</p>", title, path);
     if (const std::string untested = untested_words(episode, claims); !untested.empty())
-      html += fmt::format(R"(<p class="lead">Not tested: {}</p>)", escape_html(untested));
-    rows += episode_row(fmt::format(R"(<span id="{}">{}</span><br><small>{}</small>)", slug_of(episode),
-                                    escape_html(episode.id), escape_html(episode.topic)),
+      html += markup(R"(<p class="lead">Not tested: {}</p>)", untested);
+    rows += episode_row(markup(R"(<span id="{}">{}</span><br><small>{}</small>)", slug_of(episode),
+                               episode.id, episode.topic),
                         html);
   }
   return episode_table(rows);
 }
 
-std::string episode_links(const Series& series, const std::vector<MeasuredClaim>& claims) {
-  std::string items;
+Html episode_links(const Series& series, const std::vector<MeasuredClaim>& claims) {
+  Html items;
   for (const Episode& episode : series.episodes) {
     if (!has_page(episode, claims)) continue;
-    items += fmt::format(R"(<li><a href="#{}">{} {}</a>{}</li>)", slug_of(episode), escape_html(episode.id),
-                         escape_html(episode.topic),
-                         outcome_of(episode, claims) == Outcome::kCorrected ? " <em>corrected</em>" : "");
+    items +=
+        markup(R"(<li><a href="#{}">{} {}</a>{}</li>)", slug_of(episode), episode.id, episode.topic,
+               outcome_of(episode, claims) == Outcome::kCorrected ? markup(" <em>corrected</em>") : Html());
   }
-  return R"(<ul class="episode-links">)" + items + "</ul>";
+  return markup(R"(<ul class="episode-links">{}</ul>)", items);
 }
 
 }  // namespace
@@ -271,16 +269,16 @@ std::string page_of(const MeasuredClaim& claim) {
 std::string render_claims_index(const Series& series, const std::vector<MeasuredClaim>& claims) {
   report::Page page{"Claims", series.title};
   page.extra_styles = {&report::assets::experiment_css};
-  page.summary = fmt::format(
+  page.summary = markup(
       R"(<section aria-label="Tally"><p>{} {}</p>{}<p><strong>{}.</strong> {}</p><p class="lead">{}</p></section>)",
-      escape_html(series.about), escape_html(series.numbering), episode_links(series, claims),
-      tally_words(claims), kOutcomesExplained, coverage_sentences(claims));
+      series.about, series.numbering, episode_links(series, claims), tally_words(claims), kOutcomesExplained,
+      coverage_sentences(claims));
   if (const ClaimList stated = stated_claims(series, claims); !stated.empty())
     page.sections.push_back(
         {"statements", "Statements", {"What the episodes state", claims_table(series, stated)}});
-  std::string topics;
+  Html topics;
   for (const auto& [topic, list] : claims_by_topic(series, claims))
-    topics += "<h3>" + escape_html(topic) + "</h3>" + claims_table(series, list);
+    topics += markup("<h3>{}</h3>{}", topic, claims_table(series, list));
   page.sections.push_back({"topics", "Further", {"Further questions", topics}});
   page.sections.push_back({"episodes", "Episodes", {"By episode", episodes_table(series, claims)}});
   return report::render_page(page);

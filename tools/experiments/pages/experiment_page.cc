@@ -20,7 +20,10 @@ namespace ordeal::experiments {
 namespace {
 
 using report::cards_table;
-using report::escape_html;
+using report::Cells;
+using report::Content;
+using report::Html;
+using report::markup;
 using report::SectionContent;
 
 struct Look {
@@ -40,53 +43,50 @@ const Look& look_of(Answer answer) {
   return kLooks[static_cast<std::size_t>(answer)];
 }
 
-std::string tag_html(std::string_view style, std::string_view text) {
-  return fmt::format(R"(<span class="tag {}">{}</span>)", style, escape_html(text));
+Html tag_html(std::string_view style, std::string_view text) {
+  return markup(R"(<span class="tag {}">{}</span>)", style, text);
 }
 
-std::string paragraph(const std::string& text, std::string_view style = "") {
+Html paragraph(const std::string& text, std::string_view style = "") {
   if (text.empty()) return {};
-  return style.empty() ? "<p>" + escape_html(text) + "</p>"
-                       : fmt::format(R"(<p class="{}">{}</p>)", style, escape_html(text));
+  return style.empty() ? markup("<p>{}</p>", text) : markup(R"(<p class="{}">{}</p>)", style, text);
 }
 
 /// One for each line of the text.
-std::string paragraphs(const std::string& text) {
-  std::string html;
+Html paragraphs(const std::string& text) {
+  Html html;
   for (const std::string& line : split_at<std::string>(text, "\n")) html += paragraph(line);
   return html;
 }
 
 /// Records may have been copied from elsewhere, so only a plain path within the store becomes a link.
-std::string run_link(const RunRecord& record, std::uint64_t seed) {
+Html run_link(const RunRecord& record, std::uint64_t seed) {
   const std::string& directory = record.directory;
   const std::size_t slash = directory.find('/');
   const auto is_plain = [](const std::string& part) { return report::directory_name(part) == part; };
   if (slash == std::string::npos || !is_plain(directory.substr(0, slash)) ||
       !is_plain(directory.substr(slash + 1)))
-    return fmt::format("seed {}", seed);
-  return fmt::format(R"(<a href="../../../{}/{}">seed&nbsp;{}</a>)", directory, report::file_names::kReport,
-                     seed);
+    return markup("seed {}", seed);
+  return markup(R"(<a href="../../../{}/{}">seed&nbsp;{}</a>)", directory, report::file_names::kReport, seed);
 }
 
 /// Keeps a percent sign on the line of its number.
-std::string with_unbroken_shares(std::string text) {
-  return replace_all(std::move(text), " %", "&nbsp;%");
+Html with_unbroken_shares(const Html& html) {
+  return Html::trusted(replace_all(html.source(), " %", "&nbsp;%"));
 }
 
 /// `claim` is null for the page that a run writes, which does not know the rival's result.
-std::string verdict_summary(const Experiment& experiment, const Results& results,
-                            const MeasuredClaim* claim) {
+Html verdict_summary(const Experiment& experiment, const Results& results, const MeasuredClaim* claim) {
   const Judgement& leading = *results.leading();
   const MeasuredClaim alone{experiment, {}};
   const MeasuredClaim& asked = claim != nullptr ? *claim : alone;
   const Look& look =
       look_of(experiment.claim && rival_decides(asked, results) ? Answer::kDepends : leading.answer);
-  std::string html = fmt::format(R"(<section class="verdict {}" aria-label="Verdict">)", look.style);
+  Html html = markup(R"(<section class="verdict {}" aria-label="Verdict">)", look.style);
   html += paragraph(disagreement_sentence(results), "notice");
-  html += fmt::format(R"(<p class="stamp"><span class="mark" aria-hidden="true">{}</span>{}</p>)", look.mark,
-                      experiment.claim ? escape_html(answer_words(asked, results))
-                                       : as_title(std::string(to_text(leading.answer))));
+  html += markup(
+      R"(<p class="stamp"><span class="mark" aria-hidden="true">{}</span>{}</p>)", look.mark,
+      experiment.claim ? answer_words(asked, results) : as_title(std::string(to_text(leading.answer))));
   for (const std::string& sentence : experiment.claim ? std::vector{answer_details(asked, results)}
                                                       : finding_sentences(experiment, leading))
     html += with_unbroken_shares(paragraph(sentence, "says"));
@@ -98,17 +98,18 @@ std::string verdict_summary(const Experiment& experiment, const Results& results
                         leading.environment == kSimulator ? "in the" : "on",
                         environment_words(leading.environment));
   }
-  return html + paragraph(lead, "lead") + "</section>";
+  return html + paragraph(lead, "lead") + markup("</section>");
 }
 
 SectionContent setup_section(const Experiment& experiment, const Results& results,
                              const MeasuredClaim* claim) {
-  std::string html = paragraphs(experiment.setup);
+  Html html = paragraphs(experiment.setup);
   if (experiment.claim) {
     for (const std::string& sentence : disclosure_sentences(experiment)) html += paragraph(sentence);
   }
-  html += R"(<details><summary>The plans, with every setting</summary><pre class="setup">)" +
-          escape_html(claim != nullptr ? setup_text(*claim) : setup_text(experiment)) + "</pre></details>";
+  html += markup(
+      R"(<details><summary>The plans, with every setting</summary><pre class="setup">{}</pre></details>)",
+      claim != nullptr ? setup_text(*claim) : setup_text(experiment));
   std::string terms =
       "A plan is one combination of settings. Each plan is run repeatedly, with different random seeds.";
   if (results.simulated() != nullptr && program_of(experiment).empty())
@@ -120,16 +121,12 @@ SectionContent setup_section(const Experiment& experiment, const Results& result
 SectionContent result_section(const Experiment& experiment, const Results& results) {
   const std::string plot = checks_plot(experiment, results);
   if (plot.empty()) return {};
-  std::string html =
-      R"(<div class="scroll" tabindex="0">)" + curves_plot(experiment, results) + plot + "</div>";
+  Html html = markup(R"(<div class="scroll" tabindex="0">{}</div>)",
+                     Html::trusted(curves_plot(experiment, results) + plot));
   if (experiment.claim && !has_stance(experiment))
     html += paragraph("Green means that the claim held. It does not always mean that the system did well.",
                       "lead");
-  const auto has_dots = [](const Rule& rule) { return !rule.control && rule.unit() != Unit::kFlag; };
-  if (std::any_of(experiment.rules.begin(), experiment.rules.end(), has_dots))
-    html += paragraph(
-        "Each dot is a run. The vertical line is the median, and the horizontal line is its 95 % interval.",
-        "lead");
+
   for (const std::string& sentence : caveat_sentences(experiment, results))
     html += paragraph(sentence, "lead");
   return {"What was found", html};
@@ -146,13 +143,12 @@ SectionContent rival_section(const MeasuredClaim* claim) {
 SectionContent background_section(const Experiment& experiment, const Results& results) {
   if (!experiment.claim) return {};
   const Claim& claim = *experiment.claim;
-  std::string html = fmt::format("<h3>What the series says ({})</h3>",
-                                 escape_html(fmt::format("{}", fmt::join(claim.episodes, ", "))));
+  Html html = markup("<h3>What the series says ({})</h3>", fmt::to_string(fmt::join(claim.episodes, ", ")));
   html += paragraph(fmt::format("{}: {}", has_stance(experiment) ? stance_words(experiment) : "The statement",
                                 experiment.statement));
   html += paragraph(claim.context);
   html += paragraph(source_sentence(claim), "lead");
-  html += "<h3>What theory predicts</h3>" + paragraph(claim.theory);
+  html += markup("<h3>What theory predicts</h3>") + paragraph(claim.theory);
   if (claim.expect) {
     const bool met = *claim.expect == results.leading()->answer;
     html += paragraph(fmt::format("The predicted verdict was “{}”. The measured verdict {}.",
@@ -193,32 +189,32 @@ SectionContent goodput_section(const Experiment& experiment, const Results& resu
   // Where only correctness is asked about, these plots distract from the answer.
   const auto is_flag = [](const Rule& rule) { return rule.unit() == Unit::kFlag; };
   if (std::all_of(experiment.rules.begin(), experiment.rules.end(), is_flag)) return {};
-  std::string panels;
+  Html panels;
   for (std::size_t plan = 0; plan < std::min(experiment.plans.size(), kPanelsMax); ++plan) {
     const std::string plot = goodput_plot(experiment, results, plan);
     if (!plot.empty())
-      panels += fmt::format("<div><h3>{}</h3>{}</div>", escape_html(panel_title(experiment, plan)), plot);
+      panels += markup("<div><h3>{}</h3>{}</div>", panel_title(experiment, plan), Html::trusted(plot));
   }
   if (panels.empty()) return {};
-  std::string html = paragraph(
+  Html html = paragraph(
       "Goodput is the number of operations that succeed each second. Each line is the median over the runs "
       "of a plan.",
       "lead");
   if (experiment.plans.size() > kPanelsMax)
     html += paragraph(fmt::format("These are the first {} of {} plans.", kPanelsMax, experiment.plans.size()),
                       "lead");
-  html += R"(<p class="legend">)";
+  html += markup(R"(<p class="legend">)");
   for (const Judgement& judgement : results.environments) {
-    html += fmt::format(R"(<span><i class="key {}"></i> {}</span>)",
-                        judgement.environment == kSimulator ? "ok" : "real",
-                        escape_html(environment_words(judgement.environment)));
+    html +=
+        markup(R"(<span><i class="key {}"></i> {}</span>)",
+               judgement.environment == kSimulator ? "ok" : "real", environment_words(judgement.environment));
   }
-  html += R"(<span><i class="key band"></i> a fault is active (in the first run)</span></p>)";
-  return {"Goodput over time", html + R"(<div class="panels">)" + panels + "</div>"};
+  html += markup(R"(<span><i class="key band"></i> a fault is active (in the first run)</span></p>)");
+  return {"Goodput over time", markup(R"({}<div class="panels">{}</div>)", html, panels)};
 }
 
 /// An episode may have warned against the statement, so a check that fails is not bad news.
-std::string standing_tag(Standing standing, bool is_neutral) {
+Html standing_tag(Standing standing, bool is_neutral) {
   if (is_neutral) return tag_html("beyond", to_text(standing));
   const Answer like = standing == Standing::kHolds   ? Answer::kSupported
                       : standing == Standing::kFails ? Answer::kRefuted
@@ -227,21 +223,21 @@ std::string standing_tag(Standing standing, bool is_neutral) {
 }
 
 /// A ratio alone does not say whether it is of microseconds or of seconds.
-std::string measured_html(const Rule& rule, const Trial& trial, const Judgement& judgement,
-                          const TrialResult& result) {
-  std::string html = escape_html(result_figure(rule, result));
+Html measured_html(const Rule& rule, const Trial& trial, const Judgement& judgement,
+                   const TrialResult& result) {
+  Html html = Content(result_figure(rule, result));
   if (!trial.baseline) return html;
   const auto value = [&](std::size_t plan) {
     return value_words(judgement.records.at({plan, result.example}).values.at(rule.measure.key()),
                        rule.measure.kind->unit);
   };
-  return html + fmt::format("<br><small>In the example run: {} against {}</small>", value(trial.plan),
-                            value(*trial.baseline));
+  return html + markup("<br><small>In the example run: {} against {}</small>", value(trial.plan),
+                       value(*trial.baseline));
 }
 
 /// The checks or the controls, with a row for each environment.
-std::string trials_table(const Experiment& experiment, const Results& results, bool controls) {
-  std::vector<std::vector<std::string>> rows;
+Html trials_table(const Experiment& experiment, const Results& results, bool controls) {
+  std::vector<Cells> rows;
   for (std::size_t i = 0; i < experiment.trials.size(); ++i) {
     const Trial& trial = experiment.trials[i];
     const Rule& rule = experiment.rules[trial.rule];
@@ -250,26 +246,25 @@ std::string trials_table(const Experiment& experiment, const Results& results, b
       const TrialResult& result = judgement.trials[i];
       const RunRecord& example = judgement.records.at({trial.plan, result.example});
       const std::string cell = controls ? "" : experiment.cells[trial.cell].label();
-      std::string run = run_link(example, result.example);
+      Html run = run_link(example, result.example);
       if (rule.unit() == Unit::kFlag && example.values.at(rule.measure.key()) == 1)
-        run += "<br><small>" + escape_html(example.headline) + "</small>";
-      rows.push_back({fmt::format("{}{}<br><small>Required: {}</small>",
-                                  cell.empty() ? "" : "<b>" + escape_html(cell) + "</b><br>",
-                                  escape_html(as_title(measure_words(rule))), escape_html(bound_words(rule))),
-                      escape_html(environment_words(judgement.environment)),
-                      measured_html(rule, trial, judgement, result),
+        run += markup("<br><small>{}</small>", example.headline);
+      rows.push_back({markup("{}{}<br><small>Required: {}</small>",
+                             cell.empty() ? Html() : markup("<b>{}</b><br>", cell),
+                             as_title(measure_words(rule)), bound_words(rule)),
+                      environment_words(judgement.environment), measured_html(rule, trial, judgement, result),
                       standing_tag(result.standing, !controls && has_stance(experiment)), run});
     }
   }
   if (rows.empty()) return {};
-  return R"(<div class="trials">)" +
-         cards_table("", {controls ? "Control" : "Check", "Environment", "Measured", "Result", "Example run"},
-                     rows) +
-         "</div>";
+  return markup(
+      R"(<div class="trials">{}</div>)",
+      cards_table("", {controls ? "Control" : "Check", "Environment", "Measured", "Result", "Example run"},
+                  rows));
 }
 
 SectionContent figures_section(const Experiment& experiment, const Results& results) {
-  const std::string html = trials_table(experiment, results, false);
+  const Html html = trials_table(experiment, results, false);
   if (html.empty()) return {};
   const auto intervals =
       std::count_if(experiment.trials.begin(), experiment.trials.end(),
@@ -288,7 +283,7 @@ SectionContent figures_section(const Experiment& experiment, const Results& resu
 }
 
 SectionContent controls_section(const Experiment& experiment, const Results& results) {
-  const std::string html = trials_table(experiment, results, true);
+  const Html html = trials_table(experiment, results, true);
   if (html.empty()) return {};
   return {"Controls", paragraph("A control tests the experiment itself. It must hold whatever the answer is, "
                                 "or the experiment is void and decides nothing.",
@@ -298,16 +293,15 @@ SectionContent controls_section(const Experiment& experiment, const Results& res
 
 SectionContent vacuous_section(const Experiment& experiment, const Results& results) {
   constexpr std::size_t kListedMax = 20;
-  std::vector<std::vector<std::string>> rows;
+  std::vector<Cells> rows;
   std::size_t count = 0;
   for (const Judgement& judgement : results.environments) {
     count += judgement.vacuous.size();
     for (std::size_t i = 0; i < std::min(judgement.vacuous.size(), kListedMax); ++i) {
       const RunKey run = judgement.vacuous[i];
       const RunRecord& record = judgement.records.at(run);
-      rows.push_back({escape_html(experiment.plans[run.plan].label),
-                      escape_html(environment_words(judgement.environment)), run_link(record, run.seed),
-                      escape_html(record.vacuous)});
+      rows.push_back({experiment.plans[run.plan].label, environment_words(judgement.environment),
+                      run_link(record, run.seed), record.vacuous});
     }
   }
   if (rows.empty()) return {};
@@ -319,7 +313,7 @@ SectionContent vacuous_section(const Experiment& experiment, const Results& resu
 
 SectionContent repeat_section(const Experiment& experiment, const Results& results,
                               const std::string& command) {
-  std::string html = "<pre>" + escape_html(command) + "</pre>";
+  Html html = markup("<pre>{}</pre>", command);
   for (const Judgement& judgement : results.environments) {
     const RunRecord& first = judgement.records.begin()->second;
     html += paragraph(
@@ -328,14 +322,14 @@ SectionContent repeat_section(const Experiment& experiment, const Results& resul
         "lead");
   }
   if (!results.other_versions.empty()) {
-    html +=
-        R"(<p class="notice">The store has other versions of this experiment, with other plans or bounds:)";
+    html += markup(
+        R"(<p class="notice">The store has other versions of this experiment, with other plans or bounds:)");
     for (const std::string& hash : results.other_versions)
-      html += fmt::format(R"( <a href="../{0}/experiment.yaml">{0}</a>)", report::directory_name(hash));
-    html += "</p>";
+      html += markup(R"( <a href="../{0}/experiment.yaml">{0}</a>)", report::directory_name(hash));
+    html += markup("</p>");
   }
-  return {"Repeat it", html + "<details><summary>The experiment file</summary><pre>" +
-                           escape_html(experiment.text) + "</pre></details>"};
+  return {"Repeat it", markup("{}<details><summary>The experiment file</summary><pre>{}</pre></details>",
+                              html, experiment.text)};
 }
 
 }  // namespace

@@ -13,12 +13,13 @@
 #include <cmath>
 #include <cstdlib>
 #include <map>
-#include <set>
+#include <utility>
 
 namespace ordeal::experiments {
 namespace {
 
 // A class for pages, and the colour that it has in a light page. The policy of a page forbids `style`.
+constexpr svg::Look kPaper = {"paper", "#fff"};
 constexpr svg::Look kInk = {"ink", "#1b1f24"};
 constexpr svg::Look kMuted = {"muted", "#59636e"};
 constexpr svg::Look kGood = {"good", "#17703f"};
@@ -48,7 +49,7 @@ svg::Look stroke_of(const Judgement& judgement) {
 std::string plot_picture(double width, double height, std::string_view classes, std::string_view label,
                          const std::string& canvas) {
   return svg::picture(
-      width, height, label, svg::rect(0, 0, width, height, {"paper", "#fff"}) + canvas,
+      width, height, label, svg::rect(0, 0, width, height, kPaper) + canvas,
       {.classes = classes, .more = R"(font-family="Helvetica, Arial, sans-serif" font-size="13")"});
 }
 
@@ -140,24 +141,60 @@ void draw_violations(std::string& canvas, const TrialResult& result, double y) {
       svg::text(kFigureEnd, y + 4, fmt::format("{} of {} runs", violations, runs), kInk.with(svg::kEnd));
 }
 
+/// Runs that would overlap share one dot, which has their number.
+std::string dots_of(std::vector<double> places, const Judgement& judgement, double y) {
+  constexpr double kSharedWidth = 18;
+  std::ranges::sort(places);
+  std::string dots;
+  for (auto first = places.begin(); first != places.end();) {
+    const auto end = std::ranges::upper_bound(first, places.end(), *first + kSharedWidth);
+    const std::ptrdiff_t count = end - first;
+    const double x = first[count / 2];
+    dots += svg::path(fmt::format("M{:.0f} {:.0f}h0", x, y),
+                      stroke_of(judgement).with(count == 1 ? R"(stroke-width="7" stroke-linecap="round")"
+                                                           : R"(stroke-width="18" stroke-linecap="round")"));
+    if (count > 1)
+      dots +=
+          svg::text(x, y + 4, std::to_string(count), kPaper.with(R"(text-anchor="middle" font-size="11")"));
+    first = end;
+  }
+  return dots;
+}
+
 void draw_dots(std::string& canvas, const Rule& rule, const Axis& axis, const Judgement& judgement,
                const TrialResult& result, double y) {
-  std::set<std::string> dots;  // A hundred runs often make a few spots.
-  for (std::size_t i = 0; i < result.samples.size(); ++i) {
-    const double value = result.samples[i].value;
-    const double spread = 4 * (static_cast<double>(i % 3) - 1);
-    if (!std::isnan(value)) dots.insert(fmt::format("M{:.0f} {:.0f}h0", axis.x(value), y + spread));
-  }
-  std::string steps;
-  for (const std::string& dot : dots) steps += dot;
-  canvas +=
-      svg::path(steps, stroke_of(judgement).with(R"(stroke-width="7" stroke-linecap="round" opacity="0.6")"));
-  if (!std::isnan(result.median)) {
-    canvas += svg::path(fmt::format("M{:.1f} {:.0f}H{:.1f}M{:.1f} {:.0f}v20", axis.x(result.low), y,
-                                    axis.x(result.high), axis.x(result.median), y - 10),
+  // The figure beside the dots is the one that decides the check.
+  const bool by_median = rule.scope == Scope::kMedian;
+  if (by_median && !std::isnan(result.median)) {
+    canvas += svg::path(fmt::format("M{:.1f} {:.0f}H{:.1f}M{:.1f} {:.0f}v24", axis.x(result.low), y,
+                                    axis.x(result.high), axis.x(result.median), y - 12),
                         kMedian);
   }
-  canvas += svg::text(kFigureEnd, y + 4, value_words(result.median, rule.unit()), kInk.with(svg::kEnd));
+  // No dot is shared across a bound, or it would hide the runs that decide.
+  for (const bool is_within : {true, false}) {
+    std::vector<double> places;
+    for (const Sample& sample : result.samples) {
+      if (!std::isnan(sample.value) && rule.admits(sample.value) == is_within)
+        places.push_back(axis.x(sample.value));
+    }
+    canvas += dots_of(std::move(places), judgement, y);
+  }
+  const std::string figure =
+      by_median ? value_words(result.median, rule.unit())
+                : fmt::format("{} of {}", rule.scope == Scope::kAll ? result.outside : result.within,
+                              result.samples.size());
+  canvas += svg::text(kFigureEnd, y + 4, figure, kInk.with(svg::kEnd));
+}
+
+/// Heads the figures of draw_dots.
+std::string_view figure_heading(const Rule& rule) {
+  if (rule.scope == Scope::kMedian) return "median of the runs";
+  return rule.scope == Scope::kAll ? "runs outside the green area" : "runs inside the green area";
+}
+
+std::string dots_legend(const Rule& rule) {
+  return fmt::format("A small dot is one run, and a large dot has its number of runs.{}",
+                     rule.scope == Scope::kMedian ? " The lines are the median and its 95 % interval." : "");
 }
 
 /// Draws one check, from `y` downwards.
@@ -186,6 +223,7 @@ class CheckPlot {
         fmt::format("{} is {} if this {} {}{}", as_title(subject), experiment_.claim ? "true" : "yes",
                     flag ? "happens" : "is", bound_words(rule_), flag ? "" : " (green area)"),
         kMuted);
+    if (!flag) canvas += svg::text(kFigureEnd - 12, y += 18, figure_heading(rule_), kMuted.with(svg::kEnd));
     canvas += svg::text(kPlotWidth - 8, y, subject + " is", kMuted.with(svg::kEnd));
     const double top = y += 8;
     const Axis axis(values(), rule_.unit());
@@ -193,7 +231,9 @@ class CheckPlot {
     for (const std::size_t trial : trials_) y = draw_row(rows, axis, trial, y);
     if (!flag) draw_axis(canvas, axis, top, y);
     canvas += rows;
-    return y + (flag ? 8 : 28);
+    if (flag) return y + 8;
+    canvas += svg::text(8, y + 36, dots_legend(rule_), kMuted.with(R"(font-size="12")"));
+    return y + 46;
   }
 
  private:
