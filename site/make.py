@@ -9,6 +9,7 @@ import tempfile
 from pathlib import Path
 
 import examples
+import pages
 from links import dead_links
 
 SOURCE = Path(__file__).resolve().parents[1]
@@ -42,21 +43,25 @@ def stage_pages(stage: Path) -> None:
     places = relink.find_places([stage])
     for page in stage.rglob("*.md"):
         SitePage(SOURCE / page.relative_to(stage), page, places).write()
+        lines = pages.indent_lists(page.read_text(encoding="utf-8").split("\n"))
+        page.write_text("\n".join(lines), encoding="utf-8")
+    pages.finish_lessons(stage)
 
 
 def navigation(stage: Path) -> Navigation:
     """Follows the tables of the manual's contents page."""
     sections: Navigation = [{"Ordeal": "README.md"}, {"Examples": examples.PAGE}]
     for section in (stage / "docs/README.md").read_text(encoding="utf-8").split("\n## ")[1:]:
-        pages: Navigation = [{title: str((stage / "docs" / path).resolve().relative_to(stage))}
+        links: Navigation = [{title: str((stage / "docs" / path).resolve().relative_to(stage))}
                              for title, path in re.findall(r"(?m)^\| \[(.+?)\]\((.+?\.md)\)", section)]
-        sections.append({section.partition("\n")[0]: pages})
+        sections.append({section.partition("\n")[0]: links})
     return sections
 
 
 def make_site(ordeal: Path, work: Path, search_seconds: int) -> Path:
     stage, site, runs = work / "pages", work / "site", work / "runs"
     stage_pages(stage)
+    terms = pages.mark_glossary(stage)
     shutil.copy(SOURCE / "site/site.css", stage)
     (stage / examples.PAGE).write_text(examples.run_all(ordeal, runs, search_seconds), encoding="utf-8")
     added = {"docs_dir": str(stage), "site_dir": str(site), "nav": navigation(stage)}
@@ -67,6 +72,7 @@ def make_site(ordeal: Path, work: Path, search_seconds: int) -> Path:
         sys.exit("site: mkdocs is not installed. Install mkdocs and mkdocs-material.")
     if subprocess.run(["mkdocs", "build", "--quiet", "--config-file", work / "mkdocs.yml"]).returncode != 0:
         sys.exit("site: mkdocs failed. See its output above.")
+    pages.add_to_search(site, terms)
     shutil.move(runs, site / examples.FOLDER)
     (site / MARK).touch()
     return site

@@ -13,9 +13,12 @@ if(ORDEAL_ROCKSDB)
   ordeal_add_test(NAME docs_store_guide_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/store_guide_test.py)
   set_tests_properties(docs_store_guide_test PROPERTIES
     ENVIRONMENT ORDEAL_NODE=$<TARGET_FILE:ordeal-node> LABELS integration TIMEOUT 300)
-  ordeal_add_test(NAME site_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
+  ordeal_add_test(NAME site_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py Site Guards)
   set_tests_properties(site_test PROPERTIES
     ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
+  ordeal_add_test(NAME site_lessons_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py SlowLessons)
+  set_tests_properties(site_lessons_test PROPERTIES
+    ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS long TIMEOUT 7200 RUN_SERIAL TRUE)
 endif()
 
 ordeal_add_test(NAME docs_reference_test

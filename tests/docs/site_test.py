@@ -1,7 +1,10 @@
 """Builds the web site, and uses it in headless Chromium. ORDEAL names the program."""
+import contextlib
 import functools
 import http.server
+import json
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -9,13 +12,33 @@ import tempfile
 import threading
 import unittest
 from pathlib import Path
+from urllib.parse import unquote
 
 import test_main
 
 SOURCE = Path(__file__).resolve().parents[2]
 sys.path += [str(SOURCE / "site"), str(SOURCE / "tests/controller/player")]
 from browser import PROGRAM, Browser  # noqa: E402
-from links import dead_links  # noqa: E402
+from links import Page, dead_links  # noqa: E402
+
+SPLIT_WORDS = r"""(() => {
+  const split = [];
+  for (const cell of document.querySelectorAll("th, td")) {
+    const texts = document.createTreeWalker(cell, NodeFilter.SHOW_TEXT);
+    while (texts.nextNode()) {
+      for (const {0: word, index} of texts.currentNode.data.matchAll(/[\p{L}\p{N}_]{2,}/gu)) {
+        const range = new Range();
+        range.setStart(texts.currentNode, index);
+        range.setEnd(texts.currentNode, index + word.length);
+        if (new Set(Array.from(range.getClientRects(), (box) => box.top)).size > 1) split.push(word);
+      }
+    }
+  }
+  return split;
+})()"""
+COMMAND = re.compile(r"(ordeal|cat|cp|grep|python3) ")
+# These start real processes or hundreds of simulations.
+SLOW_COMMAND = re.compile(r"ordeal (claims run|run|races|sim .*--seeds) ")
 
 
 def make(folder):
@@ -25,11 +48,25 @@ def make(folder):
 
 
 class QuietHandler(http.server.SimpleHTTPRequestHandler):
+    has_search = False  # Each page builds the search index anew, which takes most of its time.
+
+    def do_GET(self):
+        if not self.path.endswith("/search_index.json"):
+            return super().do_GET()
+        index = json.loads(Path(self.translate_path(self.path)).read_text())
+        index["docs"] = index["docs"] if self.has_search else []
+        self.send_response(200)
+        self.end_headers()
+        with contextlib.suppress(ConnectionError):  # The browser may have left the page.
+            self.wfile.write(json.dumps(index).encode())
+
     def log_message(self, *_):
         pass
 
 
-class Site(unittest.TestCase):
+class BuiltSite(unittest.TestCase):
+    maxDiff = None
+
     @classmethod
     def setUpClass(cls):
         work = Path(tempfile.mkdtemp())
@@ -48,13 +85,60 @@ class Site(unittest.TestCase):
     def follow(self, selector):
         self.browser.open(self.browser.evaluate(f"document.querySelector({selector!r}).href"))
 
-    def test_the_search_finds_a_guide(self):
+    def copy_commands(self, page):
+        """The lines of the page's code blocks that are commands."""
+        self.browser.open(f"{self.url}{page.relative_to(self.root)}")
+        lines = "\n".join(self.browser.texts("article pre > code")).splitlines()
+        return [line for line in lines if COMMAND.match(line)]
+
+    def run_lessons(self, slow):
+        """Runs the slow commands too, or only the others."""
+        course = Path(self.enterContext(tempfile.TemporaryDirectory())) / "course"
+        ordeal = Path(os.environ["ORDEAL"]).absolute()
+        environment = os.environ | {"PATH": f"{ordeal.parent}:{os.environ['PATH']}"}
+        for page in sorted(self.root.glob("lessons/*/lesson.html")):
+            number = page.parent.name[:2]
+            source = (SOURCE / "lessons" / page.parent.name / "lesson.md").read_text()
+            written = [line for line in re.findall(r"(?m)^ {4,}(.*)", source) if COMMAND.match(line)]
+            commands = self.copy_commands(page)
+            self.assertEqual(commands,
+                             [line.replace("{{seed}}..{{last_seed}}", "1..1000") for line in written])
+            subprocess.run([ordeal, "learn", "start", str(int(number)), "--course", course, "--name", "Ada"],
+                           check=True, stdout=subprocess.DEVNULL)
+            for command in commands:
+                if not slow and SLOW_COMMAND.match(command):
+                    break  # The later ones may need its files.
+                done = subprocess.run(command, shell=True, cwd=course / number, env=environment, text=True,
+                                      capture_output=True)
+                # Many lessons show an invalid or a vacuous run, and grep may find nothing.
+                allowed = (0, 1, 2) if command.startswith("ordeal") else (0, 1) if not done.stderr else (0,)
+                with self.subTest(lesson=number, command=command):
+                    self.assertIn(done.returncode, allowed, done.stdout + done.stderr)
+
+
+class SlowLessons(BuiltSite):
+    def test_every_copied_command_runs(self):
+        self.run_lessons(slow=True)
+
+
+class Site(BuiltSite):
+    def search(self, words):
+        QuietHandler.has_search = True
+        self.addCleanup(setattr, QuietHandler, "has_search", False)
         self.browser.open(self.url)
         # The theme drops what is typed before it has read its index.
         self.browser.wait("document.querySelector('.md-search-result__meta').textContent.includes('Type to')")
-        self.browser.click(".md-search__input")
-        self.browser.call("Input.insertText", text="fencing token")
+        self.browser.type(".md-search__input", words)
         self.browser.call("Input.dispatchKeyEvent", type="keyUp", key="n")
+
+    def test_the_search_puts_a_definition_first(self):
+        self.search("vacuous")
+        self.browser.wait("document.querySelector('.md-search-result__link')")
+        first = self.browser.evaluate("document.querySelector('.md-search-result__item').innerText")
+        self.assertIn("The verdict for a run that found no violation", first)
+
+    def test_the_search_finds_a_guide(self):
+        self.search("fencing token")
         result = '.md-search-result__link[href*="guides/locks.html"]'
         self.browser.wait(f"document.querySelector({result!r})")
         self.follow(result)
@@ -73,16 +157,52 @@ class Site(unittest.TestCase):
         self.assertIn("Violation", self.browser.text("#story"))
 
     def test_nothing_is_cut_off_on_the_front_page_or_in_the_comparison(self):
-        cut_off = """[...document.querySelectorAll('html, pre > code, .md-typeset__scrollwrap, td')]
+        cut_off = """[...document.querySelectorAll('html, .md-typeset__scrollwrap, td')]
             .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.innerText)"""
         [comparison] = self.root.rglob("comparison.html")
         for width in 400, 1366:
-            self.browser.call("Emulation.setDeviceMetricsOverride", width=width, height=900,
-                              deviceScaleFactor=1, mobile=False)
+            self.browser.resize(width, 900)
             for page in "index.html", comparison.relative_to(self.root):
                 with self.subTest(width=width, page=page):
                     self.browser.open(f"{self.url}{page}")
                     self.assertEqual(self.browser.evaluate(cut_off), [])
+
+    def test_output_keeps_its_columns_on_a_phone(self):
+        wrapped = """[...document.querySelectorAll('pre > code')].filter((code) => {
+            const range = new Range();
+            range.selectNodeContents(code);
+            const rows = new Set(Array.from(range.getClientRects(), (box) => Math.round(box.top)));
+            return rows.size > code.textContent.split('\\n').length;
+        }).map((code) => code.textContent)"""
+        self.browser.resize(400, 900)
+        self.addCleanup(self.browser.resize, 1366, 900)
+        for page in "index.html", "lessons/01-histories/lesson.html":
+            self.browser.open(self.url + page)
+            self.assertEqual(self.browser.evaluate(wrapped), [], page)
+
+    def test_no_table_splits_a_word(self):
+        self.addCleanup(self.browser.resize, 1366, 900)
+        shown = {self.root / unquote(link) for link in Page(self.root / "examples.html").links}
+        pages = [page for page in sorted(self.root.rglob("*.html")) if "<table" in page.read_text()
+                 and (page in shown or not page.is_relative_to(self.root / "examples"))]
+        self.assertGreater(len(pages), 50)
+        split = {}
+        for page in pages:
+            url = f"{self.url}{page.relative_to(self.root)}"
+            self.browser.load_by(lambda: self.browser.call("Page.navigate", url=url))
+            for width in 1366, 400:
+                self.browser.resize(width, 900)
+                if words := self.browser.evaluate(SPLIT_WORDS):
+                    split[str(page.relative_to(self.root)), width] = words
+        self.assertEqual(split, {})
+
+    def test_copied_commands_are_those_of_the_lessons_and_run(self):
+        self.run_lessons(slow=False)
+
+    def test_a_lesson_leads_to_the_next(self):
+        self.browser.open(self.url + "lessons/01-histories/lesson.html")
+        self.follow("article a[href*='/02-']")
+        self.assertIn("2. Unknown outcomes", self.browser.text("h1"))
 
     def test_it_has_the_lessons_without_their_solutions(self):
         self.assertTrue(list(self.root.glob("lessons/13-*/lesson.html")))
