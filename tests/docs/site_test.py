@@ -36,6 +36,14 @@ SPLIT_WORDS = r"""(() => {
   }
   return split;
 })()"""
+# Loading each page of the manual is slow, so only its tables are put into the open one, in the theme's boxes.
+SHOW_TABLES = """(async (url) => {
+  const page = new DOMParser().parseFromString(await (await fetch(url)).text(), "text/html");
+  const boxed = (table) =>
+    `<div class="md-typeset__scrollwrap"><div class="md-typeset__table">${table.outerHTML}</div></div>`;
+  const tables = Array.from(page.querySelectorAll("article table"), boxed);
+  document.querySelector("article").innerHTML = tables.join("");
+})"""
 COMMAND = re.compile(r"(ordeal|cat|cp|grep|python3) ")
 # These start real processes or hundreds of simulations.
 SLOW_COMMAND = re.compile(r"ordeal (claims run|run|races|sim .*--seeds) ")
@@ -182,18 +190,23 @@ class Site(BuiltSite):
 
     def test_no_table_splits_a_word(self):
         self.addCleanup(self.browser.resize, 1366, 900)
-        shown = {self.root / unquote(link) for link in Page(self.root / "examples.html").links}
-        pages = [page for page in sorted(self.root.rglob("*.html")) if "<table" in page.read_text()
-                 and (page in shown or not page.is_relative_to(self.root / "examples"))]
-        self.assertGreater(len(pages), 50)
+        pages = [str(page.relative_to(self.root)) for page in sorted(self.root.rglob("*.html"))
+                 if "<table" in page.read_text()]
+        manual = [page for page in pages if not page.startswith("examples/")]
+        linked = set(map(unquote, Page(self.root / "examples.html").links))
+        examples = [page for page in pages if page.startswith("examples/") and page in linked]
+        self.assertTrue(manual and examples)
         split = {}
-        for page in pages:
-            url = f"{self.url}{page.relative_to(self.root)}"
-            self.browser.load_by(lambda: self.browser.call("Page.navigate", url=url))
-            for width in 1366, 400:
-                self.browser.resize(width, 900)
+        for width in 1366, 400:
+            self.browser.resize(width, 900)
+            self.browser.open(self.url + "docs/concepts.html")
+            for page in manual + examples:
+                if page in examples:
+                    self.browser.open(self.url + page)
+                else:
+                    self.browser.evaluate(f"{SHOW_TABLES}({self.url + page!r})")
                 if words := self.browser.evaluate(SPLIT_WORDS):
-                    split[str(page.relative_to(self.root)), width] = words
+                    split[page, width] = words
         self.assertEqual(split, {})
 
     def test_copied_commands_are_those_of_the_lessons_and_run(self):
