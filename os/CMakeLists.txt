@@ -1,7 +1,7 @@
 ordeal_library(os
-  HEADERS capture.h certificates.h clocks.h close_from.h copy_files.h end_signals.h fd.h files.h loop_disk.h node_data.h own_addresses.h
+  HEADERS capture.h certificates.h clocks.h close_from.h copy_files.h end_signals.h fd.h files.h loop_disk.h memory.h node_data.h own_addresses.h
           percent.h pipe.h private_folder.h process.h spawn.h steady_condition.h
-  SOURCES capture.cc certificates.cc clocks.cc close_from.cc copy_files.cc files.cc loop_disk.cc own_addresses.cc
+  SOURCES capture.cc certificates.cc clocks.cc close_from.cc copy_files.cc files.cc loop_disk.cc memory.cc own_addresses.cc
           percent.cc pipe.cc private_folder.cc process.cc spawn.cc
   DEPS ordeal::common)
 

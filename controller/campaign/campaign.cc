@@ -1,6 +1,7 @@
 #include "controller/campaign/campaign.h"
 
 #include "controller/campaign/child_run.h"
+#include "controller/campaign/copy_runs.h"
 #include "controller/campaign/guest/guest_run.h"
 #include "controller/campaign/sim_run.h"
 #include "controller/env/application/application.h"
@@ -135,7 +136,8 @@ Result<RunResult> run_campaign(CampaignOptions options, Observer& observer) {
   if (!options.system) {
     if (Status prepared = prepare_campaign(options); !prepared.ok()) return prepared.error();
   }
-  return options.place->is_guest ? run_in_guest(options, observer) : run_in_child(options, observer);
+  if (options.place->is_guest) return run_in_guest(options, observer);
+  return may_use_copies(options) ? run_on_copies(options, observer) : run_in_child(options, observer);
 }
 
 Result<RunResult> run_campaign(CampaignOptions options) {

@@ -18,6 +18,8 @@
 
 namespace ordeal::campaign {
 
+class CopyBoard;
+
 struct CampaignOptions {
   Plan plan;
   std::string plan_given;             ///< text of the plan file; empty: none
@@ -38,6 +40,13 @@ struct CampaignOptions {
   bool records_replies = false;  ///< also if it is attached, where they may hold real data
   bool plays_control = true;     ///< see control_run.h. A brief run never does
   double check_seconds = 120;    ///< for the checkers together
+
+  /// The most copies of an application that play side by side. 0: as many as the machine has room for.
+  std::uint32_t copies = 1;
+
+  // Only for a part of a run, such as a control or a further copy.
+  std::filesystem::path folder;  ///< in place of a new one in the store
+  CopyBoard* board = nullptr;    ///< of a copy that shares its rounds
 
   // Only inside a guest. Such a run leaves its report to the host, and saves no data.
   std::function<std::uint64_t()> take_seed;     ///< once the cluster is set up; it replaces the plan's

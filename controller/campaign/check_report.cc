@@ -119,6 +119,7 @@ Result<report::ReportInput> report_input(const RunResult& checked) {
     return fitted.error();
   }
   input.rounds = checked.verdict.rounds;
+  if (!checked.verdict.copies.empty()) input.joined = checked.verdict;
   input.beyond_promise = checked.beyond_promise;
   input.summary.vacuous = checked.verdict.vacuous;
   input.summary.unchecked = checked.verdict.unchecked;

@@ -13,6 +13,7 @@
 #include "controller/systems/external/program_model.h"
 #include "controller/systems/external/system_folder.h"
 #include "controller/systems/system_under_test.h"
+#include "controller/verdict/copies.h"
 
 #include <fmt/format.h>
 
@@ -103,6 +104,23 @@ Status minimise_headline(const RunResult& run, const CheckOptions& options, Chec
   return {};
 }
 
+/// Checks the other copies of a run as `own` was checked, and gives that the verdict for all.
+void check_copies(const std::filesystem::path& run, const CheckLimits& limits, const std::string& system,
+                  report::VerdictRecord& own) {
+  const Result<report::VerdictRecord> stored = read_verdict(run);
+  if (!stored.ok() || stored->copy == 0) return;
+  CheckOptions options;
+  options.limits = limits;
+  verdict::CopyRecords records{{stored->copy, own}};
+  for (const report::CopyResult& copy : stored->copies) {
+    const Result<CheckedRun> checked =
+        check_run(report::copy_folder(run, copy.number) / report::file_names::kHistory, options, system);
+    records.emplace(copy.number,
+                    checked.ok() ? Result<report::VerdictRecord>(checked->run.verdict) : checked.error());
+  }
+  own = verdict::join_copies(stored->copy, records);
+}
+
 }  // namespace
 
 Result<CheckedRun> check_run(const std::string& history, CheckOptions options, const std::string& system) {
@@ -152,6 +170,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   Result<RunResult> result = finish_run(std::move(input), std::move(decision), finish);
   if (!result.ok()) return result.error();
   if (run && read_run_info(*run).ok()) result->directory = run->empty() ? "." : *run;
+  if (as_planned) check_copies(*run, options.limits, system, result->verdict);
   if (Status made = minimise ? minimise_headline(*result, options, *file) : Status(); !made.ok())
     return made.error();
   return CheckedRun{*std::move(result), *std::move(file)};

@@ -1,6 +1,7 @@
 #include "controller/campaign/child_run.h"
 
 #include "controller/campaign/child_channel.h"
+#include "controller/campaign/copy_runs.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/metric_sampler.h"
 #include "controller/campaign/private_run.h"
@@ -18,54 +19,36 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
+#include <atomic>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <exception>
-#include <map>
+#include <utility>
 
 namespace ordeal::campaign {
 namespace {
 
 constexpr int kReplayEveryMs = 20;
 
-volatile pid_t current_run = 0;
+/// The children that get the parent's signals. 0: the slot is free.
+std::array<std::atomic<pid_t>, kCopiesMax> current_runs;
+
+void replace_current_run(pid_t from, pid_t to) {
+  auto* const slot = std::ranges::find_if(current_runs, [&](const auto& each) { return each == from; });
+  ORDEAL_CHECK(slot != current_runs.end());
+  *slot = to;
+}
 
 void pass_on(int signal) {
   set_interrupted();
-  if (current_run > 0) ::kill(current_run, signal);
+  for (const pid_t child : current_runs) {
+    if (child > 0) ::kill(child, signal);
+  }
 }
-
-/// The signal handlers of a parent, for as long as this lives.
-class ParentSignals {
- public:
-  ParentSignals() {
-    for (const int signal : os::end_signals()) handle(signal, pass_on);
-    handle(SIGPIPE, SIG_IGN);  // An observer that prints to a closed pipe must not kill the run.
-    handle(SIGCHLD, SIG_DFL);  // If it is ignored, no child can be waited for.
-  }
-  ParentSignals(const ParentSignals&) = delete;
-  ParentSignals& operator=(const ParentSignals&) = delete;
-  ~ParentSignals() {
-    for (const auto& [signal, action] : before_) ::sigaction(signal, &action, nullptr);
-  }
-
-  void reset_in_child() const {
-    for (const int signal : os::end_signals()) std::signal(signal, SIG_DFL);
-    ::sigaction(SIGPIPE, &before_.at(SIGPIPE), nullptr);
-  }
-
- private:
-  void handle(int signal, void (*handler)(int)) {
-    struct sigaction action = {};
-    action.sa_handler = handler;
-    action.sa_flags = SA_RESTART;
-    ::sigaction(signal, &action, &before_[signal]);
-  }
-
-  std::map<int, struct sigaction> before_;
-};
 
 /// Otherwise the channel would get the number of a closed stream, and an observer would print into it.
 void fill_closed_streams() {
@@ -104,35 +87,11 @@ pid_t start_child(const CampaignOptions& options, ChildChannel& channel, const P
     ::sigprocmask(SIG_SETMASK, &before, nullptr);
     be_child(options, channel, sampler);
   }
-  current_run = child;
+  if (child > 0) replace_current_run(0, child);
   // It may have come after the caller last looked.
   if (child > 0 && take_unheard_signal()) ::kill(child, SIGTERM);
   ::sigprocmask(SIG_SETMASK, &before, nullptr);
   return child;
-}
-
-/// Returns waitpid's status.
-int follow_child(pid_t child, ChildChannel& channel, Observer& observer, MetricSampler* sampler) {
-  int status = 0;
-  try {
-    while (::waitpid(child, &status, WNOHANG) == 0) {
-      channel.replay(observer);
-      if (sampler != nullptr) {
-        sampler->run_due(os::monotonic_now() + milliseconds(kReplayEveryMs));
-      } else {
-        ::poll(nullptr, 0, kReplayEveryMs);
-      }
-    }
-  } catch (...) {
-    // The observer failed, as it does when its terminal has gone. The run still heals and gets its verdict.
-    ::kill(child, SIGTERM);
-    os::wait_for_child(child);
-    current_run = 0;
-    throw;
-  }
-  current_run = 0;
-  channel.replay(observer);
-  return status;
 }
 
 Error lost_run(int status) {
@@ -142,6 +101,63 @@ Error lost_run(int status) {
 }
 
 }  // namespace
+
+ParentSignals::ParentSignals() {
+  fill_closed_streams();
+  for (const int signal : os::end_signals()) handle(signal, pass_on);
+  handle(SIGPIPE, SIG_IGN);  // An observer that prints to a closed pipe must not kill the run.
+  handle(SIGCHLD, SIG_DFL);  // If it is ignored, no child can be waited for.
+}
+
+ParentSignals::~ParentSignals() {
+  for (const auto& [signal, action] : before_) ::sigaction(signal, &action, nullptr);
+}
+
+void ParentSignals::reset_in_child() const {
+  for (const int signal : os::end_signals()) std::signal(signal, SIG_DFL);
+  ::sigaction(SIGPIPE, &before_.at(SIGPIPE), nullptr);
+  // The child may become the parent of a control, and must not pass its signals on to its siblings.
+  for (std::atomic<pid_t>& sibling : current_runs) sibling = 0;
+}
+
+void ParentSignals::handle(int signal, void (*handler)(int)) {
+  struct sigaction action = {};
+  action.sa_handler = handler;
+  action.sa_flags = SA_RESTART;
+  ::sigaction(signal, &action, &before_[signal]);
+}
+
+Error cannot_start_process() {
+  return {ErrorCode::kInternal, fmt::format("cannot start a process: {}", std::strerror(errno))};
+}
+
+ChildRun::~ChildRun() {
+  if (child_ < 0) return;
+  stop();
+  os::wait_for_child(child_);
+  replace_current_run(child_, 0);
+}
+
+Status ChildRun::start(const CampaignOptions& options, const ParentSignals& signals,
+                       const MetricSampler* sampler) {
+  child_ = channel_.open() ? start_child(options, channel_, signals, sampler) : -1;
+  return child_ < 0 ? cannot_start_process() : Status();
+}
+
+bool ChildRun::follow() {
+  if (child_ > 0 && ::waitpid(child_, &status_, WNOHANG) != 0)
+    replace_current_run(std::exchange(child_, -1), 0);
+  channel_.replay(guard_);
+  return child_ > 0;
+}
+
+void ChildRun::stop() const {
+  if (child_ > 0) ::kill(child_, SIGTERM);
+}
+
+Result<RunResult> ChildRun::outcome() const {
+  return channel_.outcome().value_or(lost_run(status_));
+}
 
 void be_child(const CampaignOptions& options, ChildChannel& channel, const MetricSampler* sampler) {
   const Result<int> code = options.place->enter([&] {
@@ -167,21 +183,21 @@ Result<RunResult> complete_from_store(RunResult result, std::uint64_t events) {
 }
 
 Result<RunResult> run_in_child(const CampaignOptions& options, Observer& observer) {
-  fill_closed_streams();
+  std::optional<ParentSignals> signals(std::in_place);
   const auto sampler = MetricSampler::make(options.plan.expect_limits, observer);
   if (!sampler.ok()) return sampler.error();
-  std::optional<ParentSignals> signals(std::in_place);
-  ChildChannel channel;
-  const pid_t child = channel.open() ? start_child(options, channel, *signals, sampler->get()) : -1;
-  if (child < 0)
-    return Error{ErrorCode::kInternal, fmt::format("cannot start a process: {}", std::strerror(errno))};
-  WorkFolderGuard guard(observer, *options.system);
-  const int status = follow_child(child, channel, guard, sampler->get());
+  ChildRun child(observer, *options.system);
+  if (Status started = child.start(options, *signals, sampler->get()); !started.ok()) return started.error();
+  while (child.follow()) {
+    if (*sampler != nullptr) {
+      (*sampler)->run_due(os::monotonic_now() + milliseconds(kReplayEveryMs));
+    } else {
+      ::poll(nullptr, 0, kReplayEveryMs);
+    }
+  }
   signals.reset();  // Reading a long history back takes time, and a second Ctrl-C may end that.
-  const std::optional<Result<RunResult>>& outcome = channel.outcome();
-  if (!outcome) return lost_run(status);
-  if (!outcome->ok()) return outcome->error();
-  return complete_from_store(**outcome, channel.events());
+  Result<RunResult> outcome = child.outcome();
+  return outcome.ok() ? complete_from_store(*std::move(outcome), child.events()) : outcome;
 }
 
 }  // namespace ordeal::campaign

@@ -50,7 +50,9 @@ Result<HistoryTable> play_control(CampaignOptions options, Plan plan, const std:
                   plan.fault_events.empty() ? "without faults" : "with a kill in place of the damage"));
   options.plan = std::move(plan);
   options.plan_given.clear();
-  options.store = run / report::file_names::kControl;
+  options.folder = run / report::file_names::kControl;
+  options.board = nullptr;
+  options.plan.claims = nullptr;
   options.is_brief = true;
   options.watches_file_calls = options.lists_sends = false;
   ControlObserver quiet(observer, std::move(keep_alive));

@@ -26,7 +26,9 @@ Status write_result(const report::RunDirectory& run, report::ReportInput& input,
                     const report::VerdictRecord& verdict, const FinishOptions& options) {
   const PlayerSource& player = options.player;
   Status status = run.write_run_info(input.info);
-  if (status.ok()) status = run.write_verdict(verdict);
+  if (status.ok())
+    status = run.write_verdict(
+        verdict, options.join ? report::file_names::kHeldVerdict : report::file_names::kVerdict);
   if (!status.ok() || !options.reports ||
       (!options.reports_valid && verdict.verdict == report::RunVerdict::kValid))
     return status;
@@ -37,6 +39,12 @@ Status write_result(const report::RunDirectory& run, report::ReportInput& input,
   for (const report::RunFile& file : report::list_files(run.path())) input.files.push_back(file.path);
   const std::filesystem::path logs = env::RunFolders{run.path(), ""}.logs();
   input.logs = RoundLogs::read(run.path(), logs, input.info.node_names).timed_lines(verdict.headline.time);
+  if (options.join) {
+    // The other copies have reports of their own, and their folders are about to move.
+    std::erase_if(input.files,
+                  [](const std::string& file) { return file.starts_with(report::file_names::kCopies); });
+    input.files.emplace_back(report::file_names::kVerdict);
+  }
   const Result<std::string> html = report::render_report(input);
   status = html.ok() ? run.write_report(*html) : Status(html.error());
   return status.ok() ? played : status;
@@ -77,6 +85,7 @@ Result<RunResult> finish_run(report::ReportInput input, verdict::Decision decisi
   input.beyond_promise = input.beyond_promise || decision.beyond_promise;
   result.agreement = decision.agreement;
   result.verdict = report::make_verdict(input);
+  if (options.join) input.joined = result.verdict = options.join(std::move(result.verdict));
   if (options.directory != nullptr) {
     if (Status written = write_result(*options.directory, input, result.verdict, options); !written.ok())
       return written.error();

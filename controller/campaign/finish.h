@@ -17,6 +17,9 @@ struct FinishOptions {
   PlayerSource player = {};   ///< for player.html in that directory
   bool reports = true;        ///< false: no verdict gets report.html
   bool reports_valid = true;  ///< false: only another verdict gets report.html
+  /// For a copy that shares its rounds: makes the verdict to store of its own. That is stored under the name
+  /// kHeldVerdict.
+  std::function<report::VerdictRecord(report::VerdictRecord)> join = {};
 };
 
 /// Tells the report which options and planted bugs the plan gives the system.

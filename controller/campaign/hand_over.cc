@@ -21,7 +21,6 @@ Result<env::RemoteRuns> hand_over(const CampaignOptions& options, std::uint32_t 
   const double each = options.plan.time_limit.seconds() + options.check_seconds + 900;
   const std::filesystem::path store = options.store;
   runs.plan = options.plan;
-  runs.flags.push_back(fmt::format("--test-count={}", count));
   runs.flags.push_back(fmt::format("--check-seconds={}", options.check_seconds));
   runs.limit = seconds(static_cast<std::int64_t>(std::min(each * count + 3600, 1e9)));
   runs.store = store;

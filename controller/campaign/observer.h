@@ -35,6 +35,11 @@ class Observer {
   virtual void note(NoteKind /*kind*/, const std::string& /*text*/) {}
   /// The cluster is down, and the checkers start on a history of this length.
   virtual void checking(std::uint64_t /*events*/) {}
+  /// A further copy of an application starts. Returns its observer, which must live as long as this.
+  [[nodiscard]] virtual Observer& further_copy(std::uint32_t /*number*/) {
+    static Observer nobody;
+    return nobody;
+  }
 };
 
 }  // namespace ordeal::campaign

@@ -54,6 +54,7 @@ class ForwardingObserver : public Observer {
   void progress(const RunProgress& progress) override { next_.progress(progress); }
   void note(NoteKind kind, const std::string& text) override { next_.note(kind, text); }
   void checking(std::uint64_t events) override { next_.checking(events); }
+  Observer& further_copy(std::uint32_t number) override { return next_.further_copy(number); }
 
  private:
   Observer& next_;

@@ -4,21 +4,21 @@
 #include "common/text_parts.h"
 #include "controller/campaign/assertion_log.h"
 #include "controller/campaign/control_run.h"
+#include "controller/campaign/copy_board.h"
 #include "controller/campaign/file_calls.h"
 #include "controller/campaign/finish.h"
 #include "controller/campaign/inspection.h"
 #include "controller/campaign/load_reach.h"
 #include "controller/campaign/log_lines.h"
 #include "controller/campaign/metric_sampler.h"
-#include "controller/campaign/plan_file.h"
 #include "controller/campaign/private_run.h"
 #include "controller/campaign/recorder.h"
 #include "controller/campaign/request_log.h"
 #include "controller/campaign/round_logs.h"
+#include "controller/campaign/run_beginning.h"
 #include "controller/env/application/application.h"
 #include "controller/env/application/outside_hosts.h"
 #include "controller/env/beside.h"
-#include "controller/env/doctor.h"
 #include "controller/env/driver/driver.h"
 #include "controller/env/driver/file_call_watch.h"
 #include "controller/env/driver/listener_effects.h"
@@ -34,9 +34,7 @@
 #include "controller/run/commands/command_terms.h"
 #include "controller/run/examiner/acknowledged_writes.h"
 #include "controller/run/parts.h"
-#include "controller/store/dead_runs.h"
 #include "controller/store/live.h"
-#include "controller/store/machine.h"
 #include "controller/systems/holders.h"
 #include "controller/verdict/commands/control.h"
 #include "controller/verdict/damaged_nodes.h"
@@ -59,41 +57,6 @@ namespace ordeal::campaign {
 namespace {
 
 constexpr std::uint64_t kSavedBytesMax = std::uint64_t{64} << 20U;
-
-std::vector<std::string> repeat_command(const CampaignOptions& options, const std::filesystem::path& run) {
-  std::vector<std::string> command = {"ordeal", "run",
-                                      "--plan", run / report::file_names::kPlanExecuted,
-                                      "--seed", std::to_string(options.seed())};
-  if (system_kind(options.plan).runs_on_pipes) {
-    command[1] = "test";
-    command.insert(command.begin() + 1, "maelstrom");
-    return command;
-  }
-  const std::string place(options.place->name);
-  if (options.attach.starts_with(place + '/'))
-    command.insert(command.end(), {"--attach", options.attach});
-  else if (!options.attach.empty())
-    command.insert(command.end(), {"--attach", place + options.place->separator + options.attach});
-  else if (place != env::kDefaultPlace)
-    command.insert(command.end(), {"--env", place});
-  command.insert(command.end(), options.place->flags.begin(), options.place->flags.end());
-  return command;
-}
-
-std::vector<report::ComponentInfo> components_of(const Plan& plan, const Checkup& seen) {
-  std::vector<report::ComponentInfo> components;
-  if (plan.system.node_names.empty()) return components;
-  const std::vector<NodeId> entries = entry_nodes(plan);
-  for (const auto& [role, nodes] : seen.running) {
-    components.push_back({role, nodes, std::ranges::find_first_of(nodes, entries) != nodes.end()});
-    for (const auto& [from, to] : seen.connections) {
-      if (from == role && to == far_component(to)) components.back().connects_to.push_back(to);
-    }
-    for (const NodeId node : nodes)
-      components.back().restarts += seen.restarts.contains(node) ? seen.restarts.at(node) : 0;
-  }
-  return components;
-}
 
 class Campaign {
  public:
@@ -329,6 +292,10 @@ class Campaign {
 
   /// Starts the clients that are processes of their own.
   Result<ClientHosting> prepare_load(Plan& plan, const env::Connection& connection, env::Cluster& cluster) {
+    // A further copy may get only one short group of rounds. The first copy answers for the plan's
+    // expectation.
+    if (is_further_copy(options_))
+      plan.expect_operations = std::min<std::uint64_t>(plan.expect_operations, 1);
     if (env::strikes_programs(plan)) {
       if (Status tracked = env::begin_tracking_writes(cluster); !tracked.ok()) return tracked.error();
     }
@@ -427,6 +394,17 @@ class Campaign {
     return line;
   }
 
+  /// The run stays alive for its readers until the last copy has its verdict.
+  [[nodiscard]] decltype(FinishOptions::join) join_copies() {
+    if (options_.board == nullptr) return nullptr;
+    return [this](report::VerdictRecord own) {
+      report::VerdictRecord joined = options_.board->meet(
+          std::move(own), [&] { recorder_->progress(summary_.progress, os::monotonic_now()); });
+      report::remove_live(run_.path());
+      return joined;
+    };
+  }
+
   Result<RunResult> judge() {
     if (const std::string reach = reach_.text(components_of(options_.plan, summary_.application));
         !reach.empty() && !options_.is_brief)
@@ -482,7 +460,8 @@ class Campaign {
                                            .directory = &run_,
                                            .player = {options_.plan.maelstrom ? &options_.plan : nullptr},
                                            .reports = !options_.take_seed,
-                                           .reports_valid = !options_.is_brief});
+                                           .reports_valid = !options_.is_brief,
+                                           .join = join_copies()});
     if (result.ok()) result->driver = driven_;
     return result;
   }
@@ -515,66 +494,15 @@ class Campaign {
 
 }  // namespace
 
-report::RunInfo describe_run(const CampaignOptions& options, const std::filesystem::path& run) {
-  report::RunInfo info;
-  info.name = options.plan.name;
-  info.seed = options.seed();
-  info.started = os::now().wall;
-  info.command = masked_command(options.argv, options.plan, options.system->secrets());
-  info.repeat = repeat_command(options, run);
-  info.environment = options.place->name;
-  info.protocol = options.system->name(options.plan);
-  info.workload = options.plan.workload.name;
-  info.nodes = options.plan.nodes;
-  info.node_names = options.plan.system.node_names;
-  info.system_folder = options.plan.system.folder;
-  info.plants = options.plan.plants;
-  info.known = options.plan.system.known;
-  // So that the rounds have their names while the run goes on. Its end adds what it has seen.
-  info.components = components_of(options.plan, {roles_in_use(options.plan), {}, {}, {}, {}});
-  info.versions = report::build_versions();
-  if (options.attach.empty() && options.place->runs_local_programs && !options.place->is_guest) {
-    const std::string version = options.system->version(options.plan);
-    if (!version.empty()) info.versions[info.protocol] = version;
-  }
-  info.machine = report::describe_machine();
-  if (system_kind(options.plan).runs_on_pipes) return info;  // Few such nodes use the disk.
-  if (options.is_brief || options.place->is_guest) return info;
-  if (const Result<double> rate = env::measure_sync_rate(run); rate.ok())
-    info.machine.fdatasync_per_second = *rate;
-  return info;
-}
-
-Status write_beginning(const CampaignOptions& options, const report::RunDirectory& run,
-                       const report::RunInfo& info) {
-  Plan plan = options.plan;
-  // From where the plan is. The paths of an application's files start in the original folder.
-  if (system_kind(plan).has_folder && options.system->application() == nullptr)
-    plan.system.folder = env::kSystemCopy;
-  const std::string executed = print_plan(plan);
-  const env::Secrets& secrets = options.system->secrets();
-  Status status = write_settings(run.path() / report::file_names::kPlanGiven,
-                                 options.plan_given.empty() ? executed : options.plan_given, secrets);
-  if (status.ok()) status = write_settings(run.path() / report::file_names::kPlanExecuted, executed, secrets);
-  return status.ok() ? run.write_run_info(info) : status;
-}
-
-Result<report::RunDirectory> create_run(const CampaignOptions& options, Observer& observer) {
-  if (options.plan.control) {
-    if (Status made = report::make_store_folder(options.store); !made.ok()) return made.error();
-    return report::RunDirectory(options.store, report::file_names::kControl);
-  }
-  const std::vector<report::SweptRun> swept = report::sweep_dead_runs(options.store, os::now().wall);
-  if (!swept.empty()) observer.note(NoteKind::kSetup, report::to_text(swept));
-  return report::Store(options.store).create(options.plan.name, os::now().wall);
-}
-
 Result<RunResult> run_here(const CampaignOptions& options, Observer& observer, const MetricSampler* sampler) {
   auto run = create_run(options, observer);
   if (!run.ok()) return run.error();
   MaskingObserver masking(observer, options.system->secrets());
+  // The start of a control or of a further copy would only repeat what that of the run has said.
   env::mask_notes_with(
-      [system = options.system](const std::string& text) { return masked(text, system->secrets()); });
+      [system = options.system, is_silent = !options.folder.empty()](const std::string& text) {
+        return is_silent ? "" : masked(text, system->secrets());
+      });
   Result<RunResult> result = Campaign(options, masking, *std::move(run), sampler).execute();
   if (result.ok()) return result;
   return Error{result.error().code,

@@ -8,6 +8,7 @@
 #include "os/fd.h"
 #include "os/files.h"
 #include "os/loop_disk.h"
+#include "os/memory.h"
 #include "os/pipe.h"
 #include "os/process.h"
 
@@ -175,14 +176,7 @@ DoctorCheck check_own_disks() {
 }
 
 DoctorCheck check_memory() {
-  std::ifstream file("/proc/meminfo");
-  std::string key;
-  std::uint64_t kib = 0;
-  while (file >> key >> kib) {
-    if (key == "MemAvailable:") break;
-    file.ignore(64, '\n');
-  }
-  const std::uint64_t bytes = key == "MemAvailable:" ? kib * 1024 : 0;
+  const std::uint64_t bytes = os::available_memory();
   return make_check("memory", Need::kOptional, bytes >= kMemoryMin,
                     fmt::format("{} MiB available", bytes / kMiB),
                     "close other programs. Five nodes use about 500 MiB");

@@ -19,9 +19,10 @@ inline void mask_notes_with(NoteMask mask) {
   note_mask() = std::move(mask);
 }
 
-/// Prints a line on standard error, without the run's secrets.
+/// Prints a line on standard error, without the run's secrets. A mask may drop the whole line.
 inline void print_note(const std::string& text) {
-  std::fprintf(stderr, "%s\n", note_mask()(text).c_str());
+  if (const std::string shown = note_mask()(text); !shown.empty())
+    std::fprintf(stderr, "%s\n", shown.c_str());
 }
 
 }  // namespace ordeal::env

@@ -23,6 +23,8 @@
 
 namespace ordeal {
 
+class RoundClaims;
+
 struct YamlNode;
 
 /// Read, checked and printed by the workload itself.
@@ -208,6 +210,8 @@ struct Plan {
   /// The load ends with the first round that fails, and the system stays up for its user. Set by --inspect.
   bool is_inspected = false;
   RacesPlan races = {};
+  /// Not null: other copies may play some of the rounds. Set by who runs it, and must outlive the run.
+  RoundClaims* claims = nullptr;
 
   friend bool operator==(const Plan&, const Plan&) = default;
 };

@@ -30,12 +30,12 @@ std::string known_words(const VerdictRecord& verdict) {
 }
 
 std::vector<std::string> known_lines(const std::vector<RoundResult>& rounds) {
-  std::map<std::pair<std::string, std::string>, std::vector<std::uint32_t>> seen;
+  std::map<std::pair<std::string, std::string>, std::vector<std::string>> seen;
   for (const RoundResult& round : rounds) {
     for (const RoundAnomaly& anomaly : round.anomalies) {
       if (anomaly.known.empty()) continue;
-      std::vector<std::uint32_t>& numbers = seen[{std::string(symptom_of(anomaly.code)), anomaly.known}];
-      if (numbers.empty() || numbers.back() != round.number) numbers.push_back(round.number);
+      std::vector<std::string>& numbers = seen[{std::string(symptom_of(anomaly.code)), anomaly.known}];
+      if (numbers.empty() || numbers.back() != round_label(round)) numbers.push_back(round_label(round));
     }
   }
   std::vector<std::string> lines;
@@ -66,7 +66,7 @@ std::vector<std::string> known_entries(const VerdictRecord& verdict, const Round
   return {entries.begin(), entries.end()};
 }
 
-std::string round_list_words(const std::vector<std::uint32_t>& numbers) {
+std::string round_list_words(const std::vector<std::string>& numbers) {
   return fmt::format("round{} {}", numbers.size() == 1 ? "" : "s", fmt::join(numbers, ", "));
 }
 

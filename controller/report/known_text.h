@@ -18,6 +18,6 @@ namespace ordeal::report {
 /// The items for `known` that would accept the round's other symptoms, as YAML.
 [[nodiscard]] std::vector<std::string> known_entries(const VerdictRecord& verdict, const RoundResult& round);
 /// "round 3" or "rounds 1, 3".
-[[nodiscard]] std::string round_list_words(const std::vector<std::uint32_t>& numbers);
+[[nodiscard]] std::string round_list_words(const std::vector<std::string>& numbers);
 
 }  // namespace ordeal::report

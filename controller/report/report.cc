@@ -145,6 +145,7 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
 }  // namespace
 
 VerdictRecord make_verdict(const ReportInput& input) {
+  if (input.joined) return *input.joined;
   VerdictRecord record;
   record.verdict = verdict::judge(input.findings, input.summary.vacuous);
   record.without_known = input.without_known;

@@ -35,6 +35,7 @@ struct ReportInput : verdict::Evidence {
   NodeLogs logs = {};
   std::optional<RunVerdict> without_known = {};  ///< as in VerdictRecord
   std::vector<Excused> excused = {};
+  std::optional<VerdictRecord> joined = {};  ///< the verdict for all copies, if several shared the rounds
 };
 
 /// What a page holds of single operations, so that a browser opens it at once; figures, lines and tables

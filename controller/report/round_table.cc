@@ -39,7 +39,9 @@ std::string data_cell(const RoundResult& round) {
     parts.push_back(fmt::format("{}: {}{}", terminal_text(symptom_of(anomaly.code)),
                                 anomaly.exact ? "" : "at least ", count_words(anomaly.count)));
     if (anomaly.first_round != anomaly.last_round)
-      parts.back() += fmt::format(" (from any of rounds {}-{})", anomaly.first_round, anomaly.last_round);
+      parts.back() += fmt::format(" (from any of rounds {0}{1}-{0}{2})",
+                                  round.copy == 0 ? "" : fmt::format("{}.", round.copy), anomaly.first_round,
+                                  anomaly.last_round);
   }
   if (parts.empty()) return round.data_checked ? "ok" : "not checked";
   return fmt::to_string(fmt::join(parts, ", "));
@@ -57,9 +59,9 @@ std::string exits_cell(const RoundResult& round) {
 
 /// The words of `ordeal run` as typed, without the flags that choose rounds, seeds or files for results.
 std::vector<std::string> words_for_one_round(const std::vector<std::string>& typed) {
-  static const std::set<std::string_view> with_value = {"--only",       "--skip",     "--seeds",
-                                                        "--test-count", "--shard",    "--junit",
-                                                        "--summary",    "--parallel", "--tries"};
+  static const std::set<std::string_view> with_value = {"--only",  "--skip",  "--seeds",   "--test-count",
+                                                        "--shard", "--junit", "--summary", "--parallel",
+                                                        "--tries", "--copies"};
   static const std::set<std::string_view> without_value = {"--json", "--junit-names", "--inspect"};
   std::vector<std::string> words = {"ordeal"};
   for (std::size_t i = 1; i < typed.size(); ++i) {
@@ -121,7 +123,7 @@ std::optional<double> share_of_round(const RoundResult& round) {
 }
 
 RoundCells round_cells(const RoundResult& round) {
-  return {std::to_string(round.number),
+  return {round_label(round),
           round.fault.empty() ? "-" : terminal_text(round.fault),
           served_cell(round),
           recovery_cell(round),

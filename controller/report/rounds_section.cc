@@ -54,14 +54,33 @@ Cells round_row(const RoundResult& round, const Html& logs_link) {
   return cells;
 }
 
+/// Its operations and logs are in the report of its copy.
+Cells other_copy_row(const RoundResult& round) {
+  Cells cells = round_row(round, {});
+  cells.back() = markup(R"(<a href="./copies/{0}/report.html#rounds">copy {0}</a>)", round.copy);
+  return cells;
+}
+
+Html copies_html(const VerdictRecord& verdict) {
+  if (verdict.copies.empty()) return {};
+  Html html = markup(
+      R"(<p data-testid="copies">{} copies of the application shared the rounds. Round 2.3 is the third of copy 2. )"
+      "The other sections show copy {}.</p>",
+      verdict.copies.size() + 1, verdict.copy);
+  for (const CopyResult& copy : verdict.copies) {
+    if (!copy.headline.empty()) html += markup("<p>Copy {}: {}</p>", copy.number, copy.headline);
+  }
+  return html;
+}
+
 Html failed_rounds_html(const ReportFacts& facts) {
   Html html;
-  for (const RoundResult& round : first_failures(facts.verdict.rounds)) {
+  for (const RoundResult& round : first_failures(all_rounds(facts.verdict))) {
     const std::string command = replay_command(facts.input.info, round);
     if (command.empty()) continue;
     html +=
         markup(R"(<p class="repeat"><span>Play round {} alone</span><code data-testid="only">{}</code></p>)",
-               round.number, command);
+               round_label(round), command);
     for (const std::string& entry : facts.input.info.system_folder.empty()
                                         ? std::vector<std::string>()
                                         : known_entries(facts.verdict, round))
@@ -93,12 +112,17 @@ SectionContent rounds_so_far_section(const ReportFacts& facts) {
 }
 
 SectionContent rounds_section(const ReportFacts& facts) {
-  if (facts.verdict.rounds.empty()) return {};
+  const std::vector<RoundResult> rounds = all_rounds(facts.verdict);
+  if (rounds.empty()) return {};
   const Html whole = whole_log_links(facts.input);
   const Html whole_link = whole.empty() ? Html() : markup(R"(<a href="#whole-logs">whole logs</a>)");
   std::vector<Cells> rows;
   Html logs;
-  for (const RoundResult& round : worst_first(facts.verdict.rounds)) {
+  for (const RoundResult& round : worst_first(rounds)) {
+    if (round.copy != facts.verdict.copy) {
+      rows.push_back(other_copy_row(round));
+      continue;
+    }
     const Html own = round_logs_html(round, facts.input);
     rows.push_back(
         round_row(round, own.empty() ? whole_link : markup(R"(<a href="#round-{}">logs</a>)", round.number)));
@@ -110,8 +134,9 @@ SectionContent rounds_section(const ReportFacts& facts) {
       "The worst come first. Served is the share of requests during the fault. Recovery counts from the "
       "heal.",
       heads, rows, "round");
-  return {round_counts_words(facts.verdict.rounds),
-          markup(R"(<div class="tall">{}</div>{}{}{})", table, failed_rounds_html(facts), logs, whole)};
+  return {round_counts_words(rounds),
+          markup(R"(<div class="tall">{}</div>{}{}{}{})", table, copies_html(facts.verdict),
+                 failed_rounds_html(facts), logs, whole)};
 }
 
 }  // namespace ordeal::report

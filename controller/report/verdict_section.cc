@@ -121,7 +121,7 @@ Html says(const ReportFacts& facts, const Html& meaning) {
 }
 
 Html vacuous_reasons(const ReportFacts& facts) {
-  const std::vector<std::string> reasons = texts_of(facts.input.summary.vacuous);
+  const std::vector<std::string> reasons = texts_of(facts.verdict.vacuous);
   if (reasons.empty()) return {};
   Html items;
   for (const std::string& reason : reasons) items += markup("<li data-testid=\"vacuous\">{}</li>", reason);

@@ -163,12 +163,16 @@ CommandResult result_of(const RunInfo& info, const VerdictRecord& verdict,
   }
   result.text += unchecked_text(verdict.unchecked);
   result.seed = info.seed;
-  result.rounds = verdict.rounds;
+  result.rounds = all_rounds(verdict);
+  for (const CopyResult& copy : verdict.copies) {
+    if (!copy.headline.empty())
+      result.remarks.push_back(fmt::format("Copy {}: {}", copy.number, copy.headline));
+  }
   if (verdict.without_known) result.remarks.push_back(known_words(verdict));
-  for (const std::string& line : known_lines(verdict.rounds)) result.remarks.push_back("Known: " + line);
+  for (const std::string& line : known_lines(result.rounds)) result.remarks.push_back("Known: " + line);
   for (const std::string& reason : texts_of(verdict.vacuous)) result.remarks.push_back("Vacuous: " + reason);
   for (const Unchecked& entry : verdict.unchecked) result.remarks.push_back("Not checked: " + entry.text);
-  for (const RoundResult& round : first_failures(verdict.rounds)) {
+  for (const RoundResult& round : first_failures(result.rounds)) {
     if (std::string command = replay_command(info, round); !command.empty())
       result.commands.push_back(std::move(command));
   }

@@ -6,7 +6,7 @@ ordeal_library(run
           examiner/round_reads.h round_span.h rounds.h run_loop.h samples.h run_state.h standing_faults.h tally.h vacuous_reason.h examiner/vanished_elements.h examiner/visits.h
           examiner/cold_reads.h examiner/warm_answers.h
           examiner/backlog.h examiner/baseline.h examiner/disk_restarts.h examiner/quiescence.h random_rounds.h examiner/served_share.h
-          commands/command_terms.h commands/command_watch.h commands/differences.h commands/error_replies.h commands/footprint_baseline.h commands/footprints.h commands/invariant_watch.h commands/unread_data.h
+          commands/command_terms.h commands/command_watch.h commands/differences.h commands/error_replies.h commands/footprint_baseline.h commands/footprints.h commands/invariant_watch.h commands/late_work.h commands/unread_data.h
           races/race_evidence.h races/race_play.h races/race_player.h races/race_rounds.h races/race_schedule.h
   SOURCES examiner/acknowledged_writes.cc agreement.cc arrivals.cc client_faults.cc client_pool.cc cluster_watch.cc counts.cc examiner/health_watch.cc
           examiner/crowded_nodes.cc examiner/entry_nodes.cc examiner/examiner.cc examiner/examiner_clients.cc examiner/damage_reads.cc fault_runner.cc final_answers.cc holder_faults.cc
@@ -16,7 +16,7 @@ ordeal_library(run
           standing_faults.cc tally.cc examiner/vanished_elements.cc examiner/visits.cc
           examiner/cold_reads.cc examiner/warm_answers.cc
           examiner/backlog.cc examiner/baseline.cc examiner/disk_restarts.cc examiner/examiner_part.cc fault_places.cc fault_restarts.cc examiner/quiescence.cc random_rounds.cc examiner/served_share.cc
-          commands/command_watch.cc commands/differences.cc commands/unread_data.cc commands/error_replies.cc commands/footprint_baseline.cc commands/footprints.cc commands/invariant_watch.cc commands/mark_counts.cc commands/test_runs.cc
+          commands/command_watch.cc commands/differences.cc commands/unread_data.cc commands/error_replies.cc commands/footprint_baseline.cc commands/footprints.cc commands/invariant_watch.cc commands/late_work.cc commands/mark_counts.cc commands/test_runs.cc
           races/race_evidence.cc races/race_play.cc races/race_player.cc races/race_rounds.cc races/race_schedule.cc
   DEPS ordeal::plan ordeal::simple_checkers ordeal::clients
   PRIVATE_DEPS ordeal::checker_driver ordeal::formats)

@@ -3,12 +3,14 @@
 #include "checkers/simple/round_terms.h"
 #include "controller/plan/limit_rules.h"
 #include "controller/plan/round_choice.h"
+#include "controller/plan/round_claims.h"
 #include "controller/plan/round_rules.h"
 #include "controller/plan/stand_ins.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <numeric>
+#include <ranges>
 
 namespace ordeal {
 namespace {
@@ -62,13 +64,40 @@ RandomRounds::RandomRounds(const Plan& plan, FaultRunner& faults, Examiner& exam
 
 std::vector<FaultRequest> RandomRounds::untried() const {
   const Checkup& seen = examiner_.health().learned();
-  return next_in_turn(chosen_deck(plan_, seen.running, seen.connections), tried_, plan_.rounds_repeat);
+  return next_in_turn(own_cards(chosen_deck(plan_, seen.running, seen.connections), false), tried_,
+                      plan_.rounds_repeat);
 }
 
 std::vector<FaultRequest> RandomRounds::untried_outages() const {
   const Checkup& seen = examiner_.health().learned();
-  return next_in_turn(chosen_outages(plan_, seen.running, seen.connections), tried_outages_,
+  return next_in_turn(own_cards(chosen_outages(plan_, seen.running, seen.connections), true), tried_outages_,
                       plan_.rounds_repeat);
+}
+
+std::vector<FaultRequest> RandomRounds::own_cards(std::vector<FaultRequest> cards, bool is_long) const {
+  if (plan_.claims == nullptr) return cards;
+  const RoundShares& shares = plan_.claims->shares();
+  std::erase_if(cards,
+                [&](const FaultRequest& card) { return !shares.is_own(group_of_round(card, is_long)); });
+  return cards;
+}
+
+/// The largest groups come first, so that the copies end at about the same time. The long outages come last,
+/// because their longer limit for the recovery would also cover the next round.
+void RandomRounds::claim_next_group(MonotonicTime now) {
+  if (plan_.claims == nullptr || !untried().empty() || !untried_outages().empty()) return;
+  const Checkup& seen = examiner_.health().learned();
+  std::map<std::string, int> sizes;
+  for (const FaultRequest& card : chosen_deck(plan_, seen.running, seen.connections))
+    ++sizes[group_of_round(card, false)];
+  for (const FaultRequest& card : chosen_outages(plan_, seen.running, seen.connections))
+    sizes[group_of_round(card, true)] = 0;
+  // A copy that began later may still have the time for them.
+  if (round_ > 0 && now + usual_round_length() > load_limit_)
+    std::erase_if(sizes, [&](const auto& group) { return group.second > 0 || !random_.overtime; });
+  auto groups = sizes | std::views::keys | std::ranges::to<std::vector>();
+  std::ranges::stable_sort(groups, std::greater(), [&](const std::string& group) { return sizes.at(group); });
+  plan_.claims->claim(groups);
 }
 
 bool RandomRounds::may_restart() const {
@@ -123,6 +152,7 @@ bool RandomRounds::holds_load() const {
 }
 
 bool RandomRounds::begin_next(MonotonicTime now) {
+  claim_next_group(now);
   std::vector<FaultRequest> cards = random_.follows_dependencies ? untried() : std::vector<FaultRequest>();
   std::vector<DueFault> drawn = draws_.take(random_.gap_max);
   if (drawn.empty()) return false;
@@ -151,8 +181,12 @@ bool RandomRounds::run_due(Now now, MonotonicTime load_start, RunOutput& output)
   if (stage_ == Stage::kRecovery && !faults_.quiet()) stage_ = Stage::kFault;
   switch (stage_) {
     case Stage::kBaseline: {
-      const Duration wait =
-          examiner_.baseline().is_complete() ? Duration() : std::min(kBaselineLoadMax, plan_.time_limit / 5);
+      // The first copy shows in this time how much of the machine a copy needs.
+      const bool is_measured = plan_.claims != nullptr && plan_.claims->shares().copy == 1;
+      const Duration wait = is_measured ? kBaselineLoadMax
+                            : examiner_.baseline().is_complete()
+                                ? Duration()
+                                : std::min(kBaselineLoadMax, plan_.time_limit / 5);
       if (now.monotonic <
           load_start + std::max({wait, draws_.next().value_or(Duration()), metrics_delay(plan_)}))
         return true;
@@ -185,7 +219,7 @@ void RandomRounds::begin_recovery(MonotonicTime now, RunOutput& output) {
   if (is_long_ && healed_ <= began_) {
     // A back-off that doubles can be twice as long as the outage was.
     const Duration extra = due_.length * 2;
-    examiner_.postpone_limits(now + extra);
+    examiner_.postpone_limits(began_, now + extra);
     recorder_.append(make_op(kNemesisProcess, kLongOutage, {}, Value::Map{{"extra_ns", extra.ns()}}), now,
                      output);
   }
@@ -209,6 +243,14 @@ Value::Map RandomRounds::span_of_round(MonotonicTime end) const {
 std::string RandomRounds::round_words() const {
   if (restarted_) return "restart";
   return fmt::format("round {} ({})", round_, fault_.empty() ? "no fault took effect" : fault_);
+}
+
+std::string RandomRounds::advice_on_start() const {
+  if (!due_.request.is(FaultKind::kKill) && !due_.request.is(FaultKind::kShutdown)) return "";
+  const Duration limit =
+      plan_.expect_recovery + (plan_.system.declares_start_timeout ? plan_.system.start_timeout : Duration());
+  return fmt::format(". If it only needs more than {} to start, raise start_timeout in system.yaml",
+                     print_duration(limit));
 }
 
 bool RandomRounds::waits_longer(MonotonicTime now, RunOutput& output) {
@@ -263,7 +305,7 @@ bool RandomRounds::restart_or_end(bool has_failed, MonotonicTime now, RunOutput&
                                      restarts ? "all nodes are restarted" : "the load ends"));
   // A finding outranks this. If the verdict excuses that finding, the restart must not make the run valid.
   if (has_failed && !restarted_) {
-    const std::string why = "the system did not recover from " + round_words();
+    const std::string why = "the system did not recover from " + round_words() + advice_on_start();
     // If this failure is a known one, the run can still pass.
     restarts && !plan_.system.known.empty() ? tally_.blame_in_the_end(kRoundFailed, why)
                                             : tally_.blame(kRoundFailed, why);
@@ -294,12 +336,23 @@ std::optional<Duration> RandomRounds::time_left(MonotonicTime now) const {
   const Duration long_round = kRestBeforeOutage + random_.outage + each;
   const Duration present = round_ == 0 ? Duration() : began_ + (is_long_ ? long_round : each) - now;
   const Checkup& seen = examiner_.health().learned();
-  const auto left = [&](const std::vector<FaultRequest>& cards, const std::vector<FaultRequest>& tried) {
-    return std::max<std::int64_t>(std::ssize(cards) * plan_.rounds_repeat - std::ssize(tried), 0);
+  const RoundShares shares = plan_.claims != nullptr ? plan_.claims->shares() : RoundShares{.is_alone = true};
+  const std::vector<std::string> unclaimed = shares.unclaimed();
+  const auto left = [&](const std::vector<FaultRequest>& cards, bool is_long) {
+    const Duration length = is_long ? long_round : each;
+    Duration sum = Duration() - length * std::ssize(is_long ? tried_outages_ : tried_);
+    for (const FaultRequest& card : cards) {
+      const std::string group = group_of_round(card, is_long);
+      if (shares.is_own(group)) {
+        sum = sum + length * plan_.rounds_repeat;
+      } else if (!shares.players.contains(group) || std::ranges::contains(unclaimed, group)) {
+        sum = sum + length / std::max(shares.copies, 1U);
+      }
+    }
+    return std::max(sum, Duration());
   };
-  return std::max(present, Duration()) +
-         each * left(chosen_deck(plan_, seen.running, seen.connections), tried_) +
-         long_round * left(chosen_outages(plan_, seen.running, seen.connections), tried_outages_);
+  return std::max(present, Duration()) + left(chosen_deck(plan_, seen.running, seen.connections), false) +
+         left(chosen_outages(plan_, seen.running, seen.connections), true);
 }
 
 /// Who chooses a round wants to know whether its failure is gone, and most failures depend on timing.

@@ -7,6 +7,8 @@
 //
 // A busy machine gets three times the limit for a recovery. If the system then comes back, its round is
 // played once more. If only the restart brings it back, the machine was not to blame.
+//
+// If several copies share the plan, each claims a further group of rounds when it has played its own.
 
 #include "checkers/simple/stall_times.h"
 #include "controller/run/examiner/examiner.h"
@@ -44,6 +46,9 @@ class RandomRounds {
   [[nodiscard]] bool begin_next(MonotonicTime now);
   [[nodiscard]] std::vector<FaultRequest> untried() const;
   [[nodiscard]] std::vector<FaultRequest> untried_outages() const;
+  /// Without the cards of the groups that this copy has not claimed.
+  [[nodiscard]] std::vector<FaultRequest> own_cards(std::vector<FaultRequest> cards, bool is_long) const;
+  void claim_next_group(MonotonicTime now);
   [[nodiscard]] Duration usual_round_length() const;
   [[nodiscard]] bool is_outage_due(MonotonicTime now) const;
   [[nodiscard]] bool begin_outage(MonotonicTime now);
@@ -60,6 +65,8 @@ class RandomRounds {
   void note_tries();
   [[nodiscard]] Value::Map span_of_round(MonotonicTime end) const;
   [[nodiscard]] std::string round_words() const;
+  /// A sentence to append if the round has restarted a node, which may only be slow to start.
+  [[nodiscard]] std::string advice_on_start() const;
 
   const Plan& plan_;
   const RandomFaults& random_;

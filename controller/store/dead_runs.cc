@@ -26,13 +26,25 @@ bool is_old(const fs::path& run, WallTime now) {
   return now - changed > seconds(60);
 }
 
+/// The run's own, those of its copies, and those of their controls.
+std::vector<fs::path> folders_of_run(const fs::path& run) {
+  std::vector<fs::path> folders = {run};
+  if (const fs::path copies = run / file_names::kCopies; is_plain_directory(copies)) {
+    for (const std::string& name : subdirectories(copies)) folders.push_back(copies / name);
+  }
+  for (const fs::path& folder : std::vector(folders)) {
+    if (is_plain_directory(folder / file_names::kControl)) folders.push_back(folder / file_names::kControl);
+  }
+  return folders;
+}
+
 bool is_dead(const Store& store, const std::string& id, WallTime now) {
   const fs::path run = store.root() / id;
   // First: most runs have no data any more, and a folder that only looks like one is no run.
   const auto has_data = [](const fs::path& folder) {
     return is_plain_directory(folder / file_names::kData) || is_plain_directory(folder / kWorkOfRun);
   };
-  if (!has_data(run) && !has_data(run / file_names::kControl)) return false;
+  if (std::ranges::none_of(folders_of_run(run), has_data)) return false;
   const RunLock::Holder holder = RunLock::look(run);
   if (holder == RunLock::Holder::kLives || (holder == RunLock::Holder::kUnknown && !is_old(run, now)))
     return false;
@@ -85,9 +97,8 @@ std::vector<SweptRun> sweep_dead_runs(const fs::path& store, WallTime now) {
     for (const std::string& time : subdirectories(store / name)) {
       const std::string id = fmt::format("{}/{}", name, time);
       if (!is_dead(Store(store), id, now)) continue;
-      const fs::path control = store / id / file_names::kControl;
-      const std::uint64_t bytes =
-          remove_leftovers(store / id) + (is_plain_directory(control) ? remove_leftovers(control) : 0);
+      std::uint64_t bytes = 0;
+      for (const fs::path& folder : folders_of_run(store / id)) bytes += remove_leftovers(folder);
       if (bytes > 0) swept.push_back({id, bytes});
     }
   }

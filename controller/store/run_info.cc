@@ -40,6 +40,17 @@ int exit_code(RunVerdict verdict) {
   return verdict == RunVerdict::kInvalid ? 1 : 2;
 }
 
+std::vector<RoundResult> all_rounds(const VerdictRecord& record) {
+  std::vector<RoundResult> rounds = record.rounds;
+  for (const CopyResult& copy : record.copies) rounds.append_range(copy.rounds);
+  std::ranges::stable_sort(rounds, {}, &RoundResult::copy);
+  return rounds;
+}
+
+std::string round_label(const RoundResult& round) {
+  return (round.copy == 0 ? "" : std::to_string(round.copy) + ".") + std::to_string(round.number);
+}
+
 Subject subject_of(const VerdictRecord& record) {
   const Headline& headline = record.headline;
   for (const Finding& finding : record.findings) {

@@ -232,6 +232,18 @@ struct RoundResult {
   /// From 0 to 1: what users who arrive at a steady pace would have got while the fault was active.
   std::optional<double> served_share = {};
   bool forced_stop = false;  ///< a node did not stop within its grace period, and was killed
+  std::uint32_t copy = 0;    ///< that played it, from 1. 0: the run had one copy
+};
+
+/// Another copy of an application that has played some rounds of the run. Its folder is copies/NUMBER.
+struct CopyResult {
+  std::uint32_t number = 0;
+  RunVerdict verdict = RunVerdict::kUnknown;
+  std::string headline;
+  std::string kind;  ///< as in Headline
+  OutcomeCounts operations;
+  FaultCounts faults;
+  std::vector<RoundResult> rounds;  ///< Their times are on the clock of its own history.
 };
 
 /// verdict.json.
@@ -252,7 +264,16 @@ struct VerdictRecord {
   /// If the run had a known symptom: its verdict without those, which sets the exit code.
   std::optional<RunVerdict> without_known = {};
   std::vector<Excused> excused = {};
+  /// If several copies shared the rounds: the one whose history, findings, counts and `rounds` these are. The
+  /// verdict, its reasons and `unchecked` speak for all.
+  std::uint32_t copy = 0;
+  std::vector<CopyResult> copies = {};  ///< the others
 };
+
+/// Those of all copies, by copy and then by time.
+[[nodiscard]] std::vector<RoundResult> all_rounds(const VerdictRecord& record);
+/// "3", or "2.3" for the third round of the second copy.
+[[nodiscard]] std::string round_label(const RoundResult& round);
 
 /// What a headline is about. Each is null if the headline names none.
 struct Subject {

@@ -166,6 +166,7 @@ static void json_fields(JsonFields& json, RoundExit& exit) {
 
 static void json_fields(JsonFields& json, RoundResult& round) {
   json.word("outcome", round.outcome, RoundOutcome::kFailed, round_outcome_name);
+  json.field_if_set("copy", round.copy);
   json.field("number", round.number);
   json.field("fault", round.fault);
   json.field_if_set("name", round.name);
@@ -182,6 +183,16 @@ static void json_fields(JsonFields& json, RoundResult& round) {
   json.field("data_checked", round.data_checked);
   json.field("anomalies", round.anomalies);
   json.field("exits", round.exits);
+}
+
+/// Its rounds are among those of the run.
+static void json_fields(JsonFields& json, CopyResult& copy) {
+  json.field("number", copy.number);
+  json.word("verdict", copy.verdict, RunVerdict::kInvalid, to_text);
+  json.field_if_set("headline", copy.headline);
+  json.field_if_set("kind", copy.kind);
+  json.field("operations", copy.operations);
+  json.field("faults", copy.faults);
 }
 
 /// Two lists, because the first releases stored only the texts.
@@ -215,6 +226,8 @@ static void json_fields(JsonFields& json, VerdictRecord& record) {
   json.field("unchecked", record.unchecked);
   json.field_if_set("log_lines", record.log_lines);
   json.field_if_set("rounds", record.rounds);
+  json.field_if_set("copy", record.copy);
+  json.field_if_set("copies", record.copies);
   const std::string rest(to_text(record.without_known.value_or(RunVerdict::kInvalid)));
   const auto word = json.converted("without_known", rest, record.without_known.has_value());
   for (const auto each :
@@ -235,12 +248,19 @@ Value unchecked_value(const std::vector<Unchecked>& unchecked) {
   return JsonFields::value_of(unchecked);
 }
 
-std::string print_verdict(const VerdictRecord& record) {
+std::string print_verdict(VerdictRecord record) {
+  record.rounds = all_rounds(record);
   return print_document(JsonFields::write(record));
 }
 
 Result<VerdictRecord> parse_verdict(std::string_view text) {
-  return parse_document_as<VerdictRecord>(text, "verdict.json");
+  Result<VerdictRecord> record = parse_document_as<VerdictRecord>(text, "verdict.json");
+  if (!record.ok()) return record;
+  for (RoundResult& round : std::exchange(record->rounds, {})) {
+    const auto other = std::ranges::find(record->copies, round.copy, &CopyResult::number);
+    (other == record->copies.end() ? record->rounds : other->rounds).push_back(std::move(round));
+  }
+  return record;
 }
 
 }  // namespace ordeal::report

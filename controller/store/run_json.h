@@ -13,7 +13,7 @@ namespace ordeal::report {
 /// kCorruption when the text is no JSON object of this format; the message says what was expected.
 [[nodiscard]] Result<RunInfo> parse_run_info(std::string_view text);
 
-[[nodiscard]] std::string print_verdict(const VerdictRecord& record);
+[[nodiscard]] std::string print_verdict(VerdictRecord record);
 /// As parse_run_info.
 [[nodiscard]] Result<VerdictRecord> parse_verdict(std::string_view text);
 

@@ -216,10 +216,10 @@ Status RunDirectory::write_plan_executed(std::string_view yaml) const {
 Status RunDirectory::write_run_info(const RunInfo& info) const {
   return os::replace_file(path_ / file_names::kRunInfo, print_run_info(info));
 }
-Status RunDirectory::write_verdict(const VerdictRecord& record) const {
+Status RunDirectory::write_verdict(const VerdictRecord& record, const char* name) const {
   // A verdict must not outlive what it judges.
   if (Status synced = os::sync_file(path_ / file_names::kHistory); !synced.ok()) return synced;
-  return os::replace_file(path_ / file_names::kVerdict, print_verdict(record));
+  return os::replace_file(path_ / name, print_verdict(record));
 }
 Status RunDirectory::write_report(std::string_view html) const {
   return os::replace_file(path_ / file_names::kReport, html);
@@ -321,6 +321,10 @@ Result<RunEntry> Store::find(std::string_view id, WallTime now) const {
                              root_.string())};
   }
   return read_entry(root_, name + "/" + time, now);
+}
+
+fs::path copy_folder(const fs::path& run, std::uint32_t copy) {
+  return run / file_names::kCopies / std::to_string(copy);
 }
 
 std::vector<RunFile> list_files(const fs::path& run) {

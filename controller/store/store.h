@@ -29,6 +29,9 @@ inline constexpr const char* kData = "data";
 inline constexpr const char* kSavedData = "saved-data";
 inline constexpr const char* kFileCalls = "file-calls.jsonl";
 inline constexpr const char* kControl = "control";
+inline constexpr const char* kCopies = "copies";
+/// The verdict of a copy, until the folders of all copies are in their places.
+inline constexpr const char* kHeldVerdict = ".verdict.json";
 inline constexpr const char* kLatest = "latest";
 }  // namespace file_names
 
@@ -41,6 +44,9 @@ inline constexpr const char* kLatest = "latest";
 [[nodiscard]] Status make_store_folder(const std::filesystem::path& path);
 /// Whether a run could be stored there. It makes nothing.
 [[nodiscard]] Status check_store_folder(const std::filesystem::path& path);
+
+/// The folder of a copy that is not the run's own.
+[[nodiscard]] std::filesystem::path copy_folder(const std::filesystem::path& run, std::uint32_t copy);
 
 [[nodiscard]] bool is_plain_directory(const std::filesystem::path& path);
 /// Subdirectories that are no symbolic links and not hidden, sorted.
@@ -91,7 +97,8 @@ class RunDirectory {
   [[nodiscard]] Status write_plan_given(std::string_view yaml) const;
   [[nodiscard]] Status write_plan_executed(std::string_view yaml) const;
   [[nodiscard]] Status write_run_info(const RunInfo& info) const;
-  [[nodiscard]] Status write_verdict(const VerdictRecord& record) const;
+  [[nodiscard]] Status write_verdict(const VerdictRecord& record,
+                                     const char* name = file_names::kVerdict) const;
   [[nodiscard]] Status write_report(std::string_view html) const;
   [[nodiscard]] Result<HistoryWriter> open_history() const;
   /// The same for messages.jsonl, which only the simulator can write.

@@ -1,9 +1,12 @@
 // What a run leaves unchecked because of its plan, its client program, or the course that its faults took.
 // The run loop, the simulator and the checkers add what they leave out themselves.
 
+#include "checkers/simple/round_terms.h"
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/protocol_rules.h"
 #include "controller/plan/round_choice.h"
+#include "controller/plan/round_claims.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/commands/command_terms.h"
 #include "controller/run/parts.h"
@@ -57,7 +60,7 @@ void add_unchanged_leader(const Plan& plan, const std::vector<report::LeaderInte
   unchecked.push_back({"no-failover", std::move(text)});
 }
 
-void add_spared_parts(const report::RunInfo& info, const std::vector<FaultRecord>& faults,
+void add_spared_parts(const Plan& plan, const report::RunInfo& info, const std::vector<FaultRecord>& faults,
                       std::vector<Unchecked>& unchecked) {
   const std::vector<report::ApplicationPart> parts = report::application_parts(info, faults);
   std::set<std::string> ends;  // of the connections that met a fault
@@ -67,6 +70,8 @@ void add_spared_parts(const report::RunInfo& info, const std::vector<FaultRecord
   std::vector<std::string> spared;
   std::vector<std::string> spared_ends;
   for (const report::ApplicationPart& part : parts) {
+    const std::string group = part.to.empty() ? part.component->name : far_component(part.to);
+    if (plan.claims != nullptr && !plan.claims->shares().is_own_or_unoffered(group)) continue;
     if (part.faults.empty()) (ends.contains(part.name()) ? spared_ends : spared).push_back(part.name());
   }
   if (!spared_ends.empty())
@@ -119,7 +124,7 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
   if (has_choice(plan)) {
     unchecked.push_back({"rounds-unplayed", "the rounds that --only or --skip has left out"});
   } else if (!plan.is_inspected) {
-    add_spared_parts(info, faults, unchecked);
+    add_spared_parts(plan, info, faults, unchecked);
   }
   add_dropped_checkers(plan, unchecked);
   std::erase_if(faults, [](const report::FaultRecord& fault) { return !fault.began && !fault.has_upgraded; });
@@ -138,7 +143,7 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
   };
   const FaultRecord& longest_fault = *std::ranges::max_element(faults, {}, length_of);
   const Duration longest = length_of(longest_fault);
-  if (!info.components.empty() || uses_commands(plan))
+  if ((!info.components.empty() || uses_commands(plan)) && !history.find_name(kLongOutage))
     unchecked.push_back(
         {"longer-faults",
          fmt::format("longer faults. The longest was {} {}, which lasted {:.1f} s", longest_fault.kind,

@@ -14,6 +14,7 @@
 #include "controller/run/commands/same_error.h"
 #include "controller/timeline/anomaly_kinds.h"
 #include "controller/timeline/wording.h"
+#include "tools/cli/rounds_text.h"
 #include "tools/cli/terminal.h"
 
 #include <fmt/format.h>
@@ -210,7 +211,10 @@ std::string violation_text(const report::VerdictRecord& verdict, const HistoryTa
     out += step_rows(*witness, /*numbered=*/history.empty());
   }
   const Finding* finding = report::subject_of(verdict).finding;
-  return out + (finding != nullptr ? reply_rows(*finding) : "") + "\n" + races;
+  if (finding != nullptr) out += reply_rows(*finding);
+  for (const report::CopyResult& copy : copies_with_news(verdict))
+    out += "\n" + fit_output(fmt::format("In copy {}: {}", copy.number, printable(copy.headline)), 0) + "\n";
+  return out + "\n" + races;
 }
 
 std::string checks_text(const report::VerdictRecord& verdict) {

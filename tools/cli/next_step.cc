@@ -15,7 +15,7 @@ namespace ordeal::cli {
 namespace {
 
 std::string step_after_violation(const campaign::CampaignOptions& run, const campaign::RunResult& result) {
-  const std::vector<report::RoundResult>& rounds = result.verdict.rounds;
+  const std::vector<report::RoundResult> rounds = report::all_rounds(result.verdict);
   const std::vector<report::RoundResult> failed = report::first_failures(rounds);
   const bool is_application = !run.plan.system.node_names.empty() || plays_races(run.plan);
   const auto is_other = [&](const report::RoundResult& round) { return round.name != rounds.front().name; };

@@ -15,8 +15,9 @@ namespace ordeal::cli {
 std::string round_line(const report::RoundResult& round, std::optional<Duration> left) {
   const std::string recovery =
       round.recovered_in ? "recovered in " + report::round_cell(round, "recovered in") : "no recovery seen";
-  std::string line = fmt::format("round {:<2} {:<36} {:>4} served  {:<19}", round.number,
-                                 terminal_text(round.name), report::round_cell(round, "served"), recovery);
+  std::string line = fmt::format("round {:<{}} {:<36} {:>4} served  {:<19}", report::round_label(round),
+                                 round.copy == 0 ? 2 : 4, terminal_text(round.name),
+                                 report::round_cell(round, "served"), recovery);
   const std::string exits =
       round.exits.empty() && !round.forced_stop ? "" : report::round_cell(round, "exits");
   for (const std::string& part :
@@ -34,7 +35,7 @@ std::vector<std::string> RoundLines::take(const RunProgress& progress) {
   const MonotonicTime began = os::monotonic_now();
   if (is_done_ || (!is_last && (progress.faults_asked <= faults_read_ || began < rests_until_))) return {};
   faults_read_ = progress.faults_asked;
-  const Result<report::ReportInput> so_far = campaign::read_run_so_far(run_, plan_);
+  Result<report::ReportInput> so_far = campaign::read_run_so_far(run_, plan_);
   rests_until_ = began + (os::monotonic_now() - began) * kRestFactor;
   is_done_ = is_last || (!so_far.ok() && so_far.error().code == ErrorCode::kResourceExhausted);
   if (!so_far.ok() && is_done_ && progress.faults_asked > 0)
@@ -46,9 +47,11 @@ std::vector<std::string> RoundLines::take(const RunProgress& progress) {
     return is_last ? 0 : changes_members(plan_) && !so_far->rounds[shown_].recovered_in ? 2 : 1;
   };
   for (; so_far.ok() && shown_ < so_far->rounds.size() && shown_ + held_back() < so_far->rounds.size();
-       ++shown_)
-    lines.push_back(
-        report::with_node_names(round_line(so_far->rounds[shown_], progress.left), plan_.system.node_names));
+       ++shown_) {
+    report::RoundResult& round = so_far->rounds[shown_];
+    round.copy = copy_;
+    lines.push_back(report::with_node_names(round_line(round, progress.left), plan_.system.node_names));
+  }
   return lines;
 }
 

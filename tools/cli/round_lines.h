@@ -23,10 +23,13 @@ class RoundLines {
 
   /// The lines of the rounds that have ended since the last call. Cheap while none has.
   [[nodiscard]] std::vector<std::string> take(const RunProgress& progress);
+  /// From now on, the lines name the rounds as those of this copy.
+  void set_copy(std::uint32_t copy) { copy_ = copy; }
 
  private:
   const Plan& plan_;
   std::filesystem::path run_;
+  std::uint32_t copy_ = 0;
   std::size_t shown_ = 0;
   std::uint64_t faults_read_ = 1;  ///< the first fault ends no round
   bool is_done_ = false;

@@ -11,6 +11,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
+#include <set>
 #include <utility>
 
 namespace ordeal::cli {
@@ -28,15 +30,17 @@ bool has_only_wrong_data(const report::RoundResult& round) {
 
 /// Each reason once, with its rounds.
 std::vector<std::string> reason_lines(const std::vector<report::RoundResult>& shown, bool clips) {
-  std::vector<std::pair<std::string, std::vector<std::uint32_t>>> reasons;
+  std::vector<std::pair<std::string, std::vector<report::RoundResult>>> reasons;
   for (const report::RoundResult& round : shown) {
     if (round.why.empty() || report::has_only_known(round) || (clips && has_only_wrong_data(round))) continue;
     auto same = std::ranges::find_if(reasons, [&](const auto& each) { return each.first == round.why; });
     if (same == reasons.end()) same = reasons.insert(same, {round.why, {}});
-    same->second.insert(std::ranges::upper_bound(same->second, round.number), round.number);
+    same->second.push_back(round);
   }
   std::vector<std::string> lines;
-  for (const auto& [why, numbers] : reasons) {
+  for (auto& [why, rounds] : reasons) {
+    std::ranges::sort(rounds, {}, [](const auto& round) { return std::pair(round.copy, round.number); });
+    const auto numbers = rounds | std::views::transform(report::round_label) | std::ranges::to<std::vector>();
     const std::string text = terminal_text(why, why.size());
     lines.push_back(fmt::format("{}: {}", report::round_list_words(numbers),
                                 clips ? report::clip(text, kRoundReasonMax) : text));
@@ -77,22 +81,40 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
 }
 
 std::string rounds_text(const campaign::RunResult& result) {
-  return rounds_text(result.verdict.rounds, is_verbose() ? std::nullopt : std::optional(output_columns()),
+  return rounds_text(report::all_rounds(result.verdict),
+                     is_verbose() ? std::nullopt : std::optional(output_columns()),
                      /*is_race=*/std::ranges::count(result.verdict.findings, kRaces, &Finding::checker) > 0);
 }
 
 std::string replay_text(const campaign::RunResult& result) {
-  const std::vector<report::RoundResult> failed = report::first_failures(result.verdict.rounds);
   std::string out;
-  // The table begins with the worst round, and the finding above it is usually of the earliest.
-  const auto earliest = std::ranges::min_element(failed, {}, &report::RoundResult::number);
-  for (std::size_t i = 0; i < failed.size(); ++i) {
-    if (!out.empty() && !is_verbose() && failed[i].number != earliest->number) continue;
-    // Not wrapped, because somebody copies it.
-    if (const std::string command = report::replay_command(result.info, failed[i]); !command.empty())
-      out += fmt::format("round {} alone: {}\n", failed[i].number, terminal_text(command, command.size()));
-  }
+  const auto add = [&](const std::vector<report::RoundResult>& rounds) {
+    std::vector<report::RoundResult> failed = report::first_failures(rounds);
+    // The table begins with the worst round, and the finding above it is usually of the earliest.
+    const auto earliest = std::ranges::min_element(failed, {}, &report::RoundResult::number);
+    for (const report::RoundResult& round : failed) {
+      const bool is_worst = &round == &failed.front() && out.empty();
+      if (!is_worst && !is_verbose() && round.number != earliest->number) continue;
+      // Not wrapped, because somebody copies it.
+      if (const std::string command = report::replay_command(result.info, round); !command.empty())
+        out += fmt::format("round {} alone: {}\n", report::round_label(round),
+                           terminal_text(command, command.size()));
+    }
+  };
+  add(result.verdict.rounds);
+  for (const report::CopyResult& copy :
+       is_verbose() ? result.verdict.copies : copies_with_news(result.verdict))
+    add(copy.rounds);
   return out;
+}
+
+std::vector<report::CopyResult> copies_with_news(const report::VerdictRecord& verdict) {
+  std::set<std::string> kinds = {verdict.headline.kind};
+  std::vector<report::CopyResult> copies = verdict.copies;
+  std::erase_if(copies, [&](const report::CopyResult& copy) {
+    return copy.headline.empty() || !kinds.insert(copy.kind).second;
+  });
+  return copies;
 }
 
 }  // namespace ordeal::cli

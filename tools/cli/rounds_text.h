@@ -19,4 +19,7 @@ namespace ordeal::cli {
 /// The commands that play the worst failed rounds alone. The report has those of all.
 [[nodiscard]] std::string replay_text(const campaign::RunResult& result);
 
+/// The other copies whose headlines tell a further kind of violation.
+[[nodiscard]] std::vector<report::CopyResult> copies_with_news(const report::VerdictRecord& verdict);
+
 }  // namespace ordeal::cli

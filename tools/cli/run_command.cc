@@ -2,6 +2,7 @@
 
 #include "common/user_text.h"
 #include "controller/campaign/campaign.h"
+#include "controller/campaign/copy_runs.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/campaign/prometheus.h"
 #include "controller/campaign/shipped_files.h"
@@ -57,6 +58,7 @@ struct RunCommandOptions {
   std::string store = "store";
   std::uint32_t test_count = 1;
   std::uint32_t tries = 1;
+  std::uint32_t copies = 0;          ///< as in CampaignOptions
   std::optional<std::string> seeds;  ///< in place of the plan's seed and `test_count`, until one is invalid
   std::optional<Shard> shard;        ///< of those runs; none: all
   ParallelOptions parallel;
@@ -248,6 +250,7 @@ Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
   if (is_verbose()) runs.flags.emplace_back("--verbose");
   if (options.records_replies) runs.flags.emplace_back("--record-replies");
   if (options.no_control) runs.flags.emplace_back("--no-control");
+  if (options.copies > 1) runs.flags.push_back(fmt::format("--copies={}", options.copies));
   runs.dry_run = options.dry_run;
   runs.is_shard = options.shard.has_value();
   runs.exports_metrics = !options.metrics.address.empty();
@@ -256,6 +259,8 @@ Result<env::RemoteRuns> hand_runs_over(const campaign::CampaignOptions& run,
     std::puts(line.c_str());
     std::fflush(stdout);
   };
+  runs.flags.push_back(fmt::format(
+      "--{}={}", options.tries > 1 && options.test_count > 1 ? "tries" : "test-count", options.test_count));
   return campaign::hand_over(run, options.test_count, std::move(runs),
                              [](const std::filesystem::path& folder) {
                                const Result<report::RunInfo> info = campaign::read_run_info(folder);
@@ -294,6 +299,10 @@ void add_round_options(CLI::App& command, RunCommandOptions& options) {
              "Play each round up to this many times, and stop at the first failure. The rounds of an "
              "application's default plan share one copy. Any other plan gets a run for each try.")
       ->excludes("--test-count", "--seeds");
+  add_number(
+      command, "--copies", {1, campaign::kCopiesMax}, options.copies,
+      "Play an application's rounds on up to this many private copies side by side. Default: as many as "
+      "the machine has room for if the default plan runs whole in Docker, and otherwise 1.");
 }
 
 void take_tries(RunCommandOptions& options, Plan& plan) {
@@ -312,6 +321,12 @@ Status prepare_inspection(campaign::CampaignOptions& run) {
         "--stop-at-violation, and read the logs and .private/saved-data in the run's folder");
   run.plan.is_inspected = run.plan.stop_at_violation = true;
   return {};
+}
+
+Status check_copies(const campaign::CampaignOptions& run) {
+  const char* obstacle = run.copies > 1 ? campaign::obstacle_to_copies(run) : nullptr;
+  if (obstacle == nullptr) return {};
+  return invalid_argument(fmt::format("--copies needs {}. Remove --copies", obstacle));
 }
 
 void add_run_options(CLI::App& command, RunCommandOptions& options) {
@@ -410,9 +425,11 @@ int run_command(RunCommandOptions options, const char* command) {
   run.argv = options.argv;
   run.plays_control = !options.no_control;
   run.records_replies = options.records_replies;
+  run.copies = options.copies;
   if (Status status = campaign::load_system(run); !status.ok()) return refuse_run(status.error());
   if (Status status = options.inspect ? prepare_inspection(run) : Status(); !status.ok())
     return refuse_run(status.error());
+  if (Status status = check_copies(run); !status.ok()) return refuse_run(status.error());
   if (Status status = check_place(*made, options, run, where->nodes); !status.ok())
     return refuse_run(status.error());
   if (Status status = report::check_store_folder(run.store); !status.ok()) return refuse_run(status.error());

@@ -49,10 +49,21 @@ void print_lateness(const env::RunReport& driven) {
 }
 
 void print_counts(const report::VerdictRecord& verdict) {
-  const report::FaultCounts& faults = verdict.faults;
+  report::FaultCounts faults = verdict.faults;
+  report::OutcomeCounts operations = verdict.operations;
+  for (const report::CopyResult& copy : verdict.copies) {
+    using Faults = report::FaultCounts;
+    using Outcomes = report::OutcomeCounts;
+    for (const auto count :
+         {&Faults::asked, &Faults::verified, &Faults::healed, &Faults::declined, &Faults::idle})
+      faults.*count += copy.faults.*count;
+    for (const auto count : {&Outcomes::invoked, &Outcomes::ok, &Outcomes::fail, &Outcomes::info,
+                             &Outcomes::open, &Outcomes::mismatch})
+      operations.*count += copy.operations.*count;
+  }
   const std::string declined = faults.declined == 0 ? "" : fmt::format(" {} declined,", faults.declined);
   const std::string idle = faults.idle == 0 ? "" : fmt::format(" {} changed nothing,", faults.idle);
-  fmt::print("{}", operations_text(verdict.operations));
+  fmt::print("{}", operations_text(operations));
   fmt::print("faults: {} requested, {} took effect,{}{} {} healed; final heal {}\n", faults.asked,
              faults.took_effect(), idle, declined, faults.healed,
              verdict.healed ? "verified" : "NOT verified");
@@ -108,14 +119,59 @@ void RunPrinter::started(const report::RunInfo& info, const std::filesystem::pat
   if (!is_verbose() && !plays_races(plan_)) rounds_.emplace(plan_, directory);
 }
 
+/// Prints the rounds of a further copy, and those of its notes that no other copy has had.
+class RunPrinter::CopyPrinter final : public campaign::Observer {
+ public:
+  CopyPrinter(RunPrinter& run, std::uint32_t number) : run_(run), number_(number) {}
+
+  void started(const report::RunInfo& /*info*/, const std::filesystem::path& directory) override {
+    if (!is_verbose()) rounds_.emplace(run_.plan_, directory).set_copy(number_);
+  }
+  void progress(const RunProgress& progress) override {
+    if (progress.faults_asked == 0) return;
+    if (!std::exchange(has_played_, true)) run_.playing_.insert(number_);
+    run_.print_rounds(rounds_, progress);
+    run_.show(progress, number_);
+  }
+  void note(campaign::NoteKind kind, const std::string& said) override {
+    // Until then it repeats the start of the first copy. What it leaves behind matters in any case.
+    const bool is_news = has_played_ || kind == campaign::NoteKind::kCleanup;
+    if (is_verbose() || (is_news && run_.said_.insert(said).second))
+      run_.print_note(kind, fmt::format("copy {}: {}", number_, said));
+  }
+  void checking(std::uint64_t /*events*/) override { run_.playing_.erase(number_); }
+
+ private:
+  RunPrinter& run_;
+  const std::uint32_t number_;
+  std::optional<RoundLines> rounds_;
+  bool has_played_ = false;
+};
+
+campaign::Observer& RunPrinter::further_copy(std::uint32_t number) {
+  if (rounds_) rounds_->set_copy(1);
+  return *copies_.emplace_back(std::make_unique<CopyPrinter>(*this, number));
+}
+
 void RunPrinter::progress(const RunProgress& progress) {
+  print_rounds(rounds_, progress);
+  show(progress, 1);
+}
+
+void RunPrinter::print_rounds(std::optional<RoundLines>& rounds, const RunProgress& progress) {
+  for (const std::string& text : rounds ? rounds->take(progress) : std::vector<std::string>()) {
+    line().note(text);
+    said_at_ = line().age();
+  }
+}
+
+void RunPrinter::show(const RunProgress& progress, std::uint32_t copy) {
+  if (playing_.empty() || copy != *playing_.begin()) return;
+  // The line's figures are those of one copy.
+  if (std::exchange(shown_copy_, copy) != copy) shown_.reset();
   // An external system has leaders if its client ever names one.
   saw_leader_ = saw_leader_ || progress.leader != kNoNode;
   const Duration age = line().age();
-  for (const std::string& text : rounds_ ? rounds_->take(progress) : std::vector<std::string>()) {
-    line().note(text);
-    said_at_ = age;
-  }
   // A log gets the lines of the rounds. It needs another one only to show that a silent run is alive.
   constexpr Duration kSilenceMax = seconds(60);
   const bool is_log = !is_verbose() && !rewrites_lines(stderr);
@@ -125,13 +181,20 @@ void RunPrinter::progress(const RunProgress& progress) {
       shown_ ? static_cast<double>(progress.invoked - invoked_) / (age - *shown_).seconds() : 0.0;
   shown_ = age;
   invoked_ = progress.invoked;
-  const std::string text = report::with_node_names(
-      progress_text(progress, plan_.time_limit, rate, saw_leader_ || powers_of(plan_).leader),
-      plan_.system.node_names);
+  const std::string text = (copies_.empty() ? "" : fmt::format("copy {}: ", copy)) +
+                           report::with_node_names(progress_text(progress, plan_.time_limit, rate,
+                                                                 saw_leader_ || powers_of(plan_).leader),
+                                                   plan_.system.node_names);
   line().show(is_log ? fit_line(text, kOutputColumnsMax) : text);
 }
 
 void RunPrinter::note(campaign::NoteKind kind, const std::string& said) {
+  const bool is_new = said_.insert(said).second;
+  if (copies_.empty()) return print_note(kind, said);
+  if (is_new || is_verbose()) print_note(kind, "copy 1: " + said);
+}
+
+void RunPrinter::print_note(campaign::NoteKind kind, const std::string& said) {
   const std::string text = report::with_node_names(said, plan_.system.node_names);
   switch (kind) {
     case campaign::NoteKind::kSetup:
@@ -149,7 +212,9 @@ void RunPrinter::note(campaign::NoteKind kind, const std::string& said) {
 }
 
 void RunPrinter::checking(std::uint64_t events) {
+  playing_.erase(1);
   line_.reset();
+  said_at_ = {};
   checking_since_ = os::monotonic_now();
   // Otherwise the verdict follows at once.
   constexpr std::uint64_t kManyEvents = 100'000;

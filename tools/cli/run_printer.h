@@ -11,7 +11,9 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,12 +39,18 @@ class RunPrinter final : public campaign::Observer {
   void progress(const RunProgress& progress) override;
   void note(campaign::NoteKind kind, const std::string& said) override;
   void checking(std::uint64_t events) override;
+  Observer& further_copy(std::uint32_t number) override;
 
   /// Since the checkers began.
   [[nodiscard]] Duration time_checking() const;
 
  private:
+  class CopyPrinter;
+
   ProgressLine& line();
+  void print_rounds(std::optional<RoundLines>& rounds, const RunProgress& progress);
+  void show(const RunProgress& progress, std::uint32_t copy);
+  void print_note(campaign::NoteKind kind, const std::string& said);
 
   const Plan& plan_;
   std::optional<ProgressLine> line_;  ///< while the cluster runs
@@ -52,6 +60,10 @@ class RunPrinter final : public campaign::Observer {
   std::optional<RoundLines> rounds_;  ///< once the run has a folder
   Duration said_at_;                  ///< the line's age when something was last printed
   bool saw_leader_ = false;
+  std::vector<std::unique_ptr<Observer>> copies_;  ///< the further ones
+  std::set<std::uint32_t> playing_ = {1};          ///< The line shows the first of these copies.
+  std::uint32_t shown_copy_ = 1;
+  std::set<std::string> said_;  ///< the notes of all copies
 };
 
 /// For --json and --junit. `length` as for record_result.

@@ -81,6 +81,12 @@ Result<MeasuredRun> measure_run(const fs::path& folder) {
   run.is_built_in = !system_kind(*plan).has_folder && !plan->maelstrom;
   measure_rounds(*plan, loaded->history, run);
   list_properties(*plan, *loaded, run);
+  // No two copies play rounds of the same name.
+  for (const report::CopyResult& copy : run.stored.copies) {
+    const Result<MeasuredRun> other = measure_run(report::copy_folder(folder, copy.number));
+    if (!other.ok()) return other.error();
+    run.named.append_range(other->named);
+  }
   return run;
 }
 

@@ -44,7 +44,7 @@ struct MeasuredRun {
   /// The stored verdict, without the violations of properties that the system never guaranteed.
   report::RunVerdict by_promise = report::RunVerdict::kUnknown;
   std::vector<report::RoundResult> rounds;  ///< in order of time
-  std::vector<NamedRounds> named;           ///< in the order of their first round
+  std::vector<NamedRounds> named;           ///< in the order of their first round, copy by copy
   report::LatencyFigures baseline;          ///< before the first fault
   report::Slices slices;
   std::vector<Property> properties;

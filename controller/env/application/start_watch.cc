@@ -69,8 +69,10 @@ Status StartWatch::restarted(const std::string& node, std::int64_t restarts, boo
 void StartWatch::waits(const std::string& node, const std::string& what) {
   const MonotonicTime now = os::monotonic_now();
   if (now < std::max(began_ + kSilentStartMax, next_word_[node])) return;
+  // Most databases need this long, so only a wait that goes on is worth the lines of the log.
+  const bool is_usual = !std::exchange(has_waited_[node], true);
   next_word_[node] = now + kStartNoteInterval;
-  say_(fmt::format("{}.{}", what, last_words(node)));
+  say_(is_usual ? what : fmt::format("{}.{}", what, last_words(node)));
 }
 
 }  // namespace ordeal::env

@@ -34,7 +34,8 @@ class StartWatch {
   MonotonicTime began_;
   std::map<std::string, MonotonicTime> next_word_;  ///< on each node
   std::map<std::string, std::int64_t> restarts_;    ///< at the latest look
-  std::set<std::string> looping_;                   ///< the user knows of these
+  std::map<std::string, bool> has_waited_;
+  std::set<std::string> looping_;  ///< the user knows of these
 };
 
 }  // namespace ordeal::env

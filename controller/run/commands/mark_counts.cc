@@ -11,6 +11,7 @@
 #include "controller/run/commands/differences.h"
 #include "controller/run/commands/error_replies.h"
 #include "controller/run/commands/footprint_baseline.h"
+#include "controller/run/commands/late_work.h"
 #include "controller/run/commands/unread_data.h"
 #include "controller/run/examiner/round_reads.h"
 
@@ -358,9 +359,18 @@ class MarkCounts final : public CommandWatch {
     stage_ = Stage::kDone;
   }
 
+  [[nodiscard]] bool is_delayed(MonotonicTime now) const {
+    if (!nodes_.starting_until(now) || stage_ != Stage::kFinal) return nodes_.starting_until(now).has_value();
+    const auto outage = nodes_.postponed_until() > now
+                            ? nodes_.first_outage().transform([&](auto time) { return at(time); })
+                            : std::nullopt;
+    return may_delay_writes({at(healed_at_), nodes_.starting_nodes(now), outage}, footprints_, plan_,
+                            connections_);
+  }
+
   /// Whether the latest count began a whole `expect.recovery` after this number last fell.
   bool has_stalled(std::int64_t number, MonotonicTime now) {
-    if (number < wait_->fewest || nodes_.starting_until(now)) wait_->progressed = now;
+    if (number < wait_->fewest || is_delayed(now)) wait_->progressed = now;
     wait_->fewest = std::min(wait_->fewest, number);
     return wait_->counted >= wait_->progressed + plan_.expect_recovery;
   }

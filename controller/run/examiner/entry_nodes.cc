@@ -183,6 +183,14 @@ bool EntryNodes::leader_may_have_left() const {
   return std::ranges::all_of(entries_, [this](NodeId node) { return is_passive(node); });
 }
 
+std::vector<NodeId> EntryNodes::starting_nodes(MonotonicTime now) const {
+  std::vector<NodeId> starting;
+  for (const auto& [id, node] : nodes_) {
+    if (!node.reports_role && node.starts_until > now) starting.push_back(id);
+  }
+  return starting;
+}
+
 std::optional<MonotonicTime> EntryNodes::starting_until(MonotonicTime now) const {
   std::optional<MonotonicTime> latest = postponed_until_;
   for (const auto& [id, node] : nodes_) {

@@ -62,7 +62,14 @@ class EntryNodes {
   void set_members(const std::vector<NodeId>& members);
   void restarted(NodeId node, MonotonicTime now);
   /// Until then, all nodes count as starting, because they may be waiting for their next retry.
-  void postpone_limits(MonotonicTime until) { postponed_until_ = until; }
+  void postpone_limits(MonotonicTime outage_began, MonotonicTime until) {
+    first_outage_ = first_outage_.value_or(outage_began);
+    postponed_until_ = until;
+  }
+  [[nodiscard]] std::optional<MonotonicTime> first_outage() const { return first_outage_; }
+  [[nodiscard]] std::optional<MonotonicTime> postponed_until() const { return postponed_until_; }
+  /// The restarted nodes that are within their start_timeout.
+  [[nodiscard]] std::vector<NodeId> starting_nodes(MonotonicTime now) const;
   /// Earlier answers no longer show that a node is alive.
   void fault_active();
   void fault_began();
@@ -121,6 +128,7 @@ class EntryNodes {
   bool has_roles_ = false;  ///< some node has reported one
   NodeId leader_;           ///< the latest to say so
   bool entry_has_led_ = false;
+  std::optional<MonotonicTime> first_outage_;
   std::optional<MonotonicTime> postponed_until_;
   VanishedElements vanished_;
 };

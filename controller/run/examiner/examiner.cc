@@ -303,8 +303,8 @@ void Examiner::look_again(MonotonicTime now) {
   if (health_.last_probe_failed() && !health_.is_probing()) health_asked_ = false;
 }
 
-void Examiner::postpone_limits(MonotonicTime until) {
-  nodes_.postpone_limits(until);
+void Examiner::postpone_limits(MonotonicTime outage_began, MonotonicTime until) {
+  nodes_.postpone_limits(outage_began, until);
   health_.postpone_limits(until);
 }
 

@@ -75,7 +75,7 @@ class Examiner {
   /// After kFailed: each check that has failed begins once more.
   void look_again(MonotonicTime now);
   /// expect.recovery counts from this time at the earliest.
-  void postpone_limits(MonotonicTime until);
+  void postpone_limits(MonotonicTime outage_began, MonotonicTime until);
   /// Whether a node is down after an exit that nothing excuses.
   [[nodiscard]] bool has_crash() const;
   /// Of a written round, once the nodes serve as before.

@@ -81,6 +81,7 @@ Plan with_control(Plan plan, ControlPlan control) {
   plan.time_limit = std::min(control.length * 2 + kControlSpareTime + plan.expect_recovery, kLoadMax);
   plan.control = std::move(control);
   plan.may_play_control = false;
+  plan.claims = nullptr;
   plan.random_faults.reset();
   plan.fault_events.clear();
   plan.standing_faults.clear();

@@ -136,7 +136,7 @@ TEST(Evidence, ALongOutageComesLastAndHasItsOwnName) {
   const report::VerdictRecord record = run_shop(draw_shop(Trait::kGivesUp, 1), 1).verdict;
   EXPECT_EQ(record.rounds.back().name, "long kill db");
   EXPECT_TRUE(record.rounds.back().never_recovered);
-  EXPECT_EQ(std::ranges::count(record.unchecked, "longer-faults", &Unchecked::code), 1);
+  EXPECT_EQ(std::ranges::count(record.unchecked, "longer-faults", &Unchecked::code), 0);
 }
 
 TEST(Evidence, NoRestartOfACallerClearsWhatItHasLeaked) {

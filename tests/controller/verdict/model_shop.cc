@@ -228,7 +228,7 @@ void ModelShop::database_returned(Duration now) {
   if (has(Trait::kAlwaysLate) || (has(Trait::kLateOnce) && ++returns_ == 1))
     down_until_[kDatabase] = now + scenario_.plan.expect_recovery * 2;
   if (has(Trait::kLosesJobs) || has(Trait::kLosesWithWarning) || has(Trait::kLosesBeforePage))
-    jobs_to_lose_ = 5;
+    jobs_to_lose_ = scenario_.loses_once && ++returns_ > 1 ? 0 : 5;
   if (has(Trait::kReusesNumbers)) next_invoice_ = 0;
   if (has(Trait::kReplaysAll)) jobs_ = orders_;
   if (has(Trait::kWorkerStops)) has_stopped_ = true;

@@ -63,6 +63,7 @@ enum class Trait : std::uint8_t {
 
 struct ShopScenario : Scenario {
   Trait trait = Trait::kPlain;
+  bool loses_once = false;    ///< only at the first return of the database
   bool is_busy = false;       ///< the machine
   std::int64_t capacity = 0;  ///< of a quota, a page or a capped table
   Duration period;            ///< of a login or a warm-up
