@@ -6,6 +6,7 @@
 #include "common/byte_text.h"
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/campaign/crash_stack.h"
 #include "controller/env/replica_end.h"
 #include "controller/systems/external/log_checker.h"
 #include "controller/systems/system_under_test.h"
@@ -16,6 +17,7 @@
 #include <array>
 #include <cctype>
 #include <fstream>
+#include <ranges>
 #include <set>
 
 namespace ordeal::campaign {
@@ -122,6 +124,25 @@ const LogLine* last_words_of_crash(const std::vector<LogLine>& lines, const Hist
   return last;
 }
 
+/// An earlier life of the program, or a later one, may have left a trace too.
+std::optional<report::CrashName> name_crash(const std::filesystem::path& file, const LineTimes& times,
+                                            Duration crashed, bool by_signal) {
+  constexpr Duration kTimeToPrint = seconds(10);
+  constexpr Duration kLateNote = seconds(2);
+  CrashStack stack;
+  std::ifstream stream(file);
+  std::uint64_t read = 0;
+  for (std::string line; std::getline(stream, line);) {
+    const auto reached = times.lower_bound(++read);
+    const Duration at = reached == times.end() ? crashed + kLateNote : reached->second;
+    if (!times.empty() && at > crashed + kLogDelay && (at > crashed + kLateNote || stack.name(by_signal)))
+      break;
+    std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
+    if (at >= crashed - kTimeToPrint && !env::is_supervisor_line(line)) stack.read(line);
+  }
+  return stack.name(by_signal);
+}
+
 }  // namespace
 
 std::string line_shape(std::string_view line) {
@@ -224,6 +245,29 @@ std::vector<report::LogQuote> quote_logs(const std::filesystem::path& run, const
     quotes.insert(quotes.begin() + (follows_trace && !quotes.empty() ? 1 : 0), last->quote);
   quotes.resize(std::min(quotes.size(), kQuotesMax));
   return quotes;
+}
+
+std::map<std::string, report::CrashName> name_crashes(const std::filesystem::path& run,
+                                                      const HistoryTable& history,
+                                                      const std::vector<std::string>& node_names) {
+  constexpr std::size_t kNamedMax = 20;
+  std::map<std::string, report::CrashName> names;
+  const std::vector<NodeEnd> ends = crashes(history);
+  if (ends.empty()) return names;
+  const std::filesystem::path logs = env::RunFolders{run, ""}.logs();
+  std::map<std::string, LineTimes> times = read_line_times(run);
+  for (const auto& [file, node] : node_logs(logs, node_names)) {
+    for (const NodeEnd& end : ends | std::views::take(kNamedMax)) {
+      const std::string position = std::to_string(end.position);
+      // The last words begin with the name of the process, which is also that of its log.
+      const bool is_its_log = end.words.contains(file.stem().string() + ": ");
+      if (node != parse_node_name(end.node) || (names.contains(position) && !is_its_log)) continue;
+      if (auto name = name_crash(file, times[file.lexically_relative(logs)], history.time(end.position),
+                                 end.how.starts_with("signal")))
+        names.insert_or_assign(position, *std::move(name));
+    }
+  }
+  return names;
 }
 
 }  // namespace ordeal::campaign

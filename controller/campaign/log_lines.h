@@ -58,4 +58,9 @@ void rank_log_lines(std::vector<LogLine>& lines, const HistoryTable& history);
                                                        const std::vector<std::string>& node_names,
                                                        const std::vector<report::RoundResult>& rounds = {});
 
+/// For RunInfo::crashes.
+[[nodiscard]] std::map<std::string, report::CrashName> name_crashes(
+    const std::filesystem::path& run, const HistoryTable& history,
+    const std::vector<std::string>& node_names);
+
 }  // namespace ordeal::campaign

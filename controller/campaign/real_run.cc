@@ -434,6 +434,7 @@ class Campaign {
     info_.leaders = recorder_->leaders(end_);
     info_.health = recorder_->health();
     info_.history_masked = masks_.hides_data();
+    info_.crashes = name_crashes(run_.path(), input.history, info_.node_names);
     input.info = info_;
     if (options_.plan.maelstrom) {
       if (Status concluded = maelstrom::conclude(options_.plan, run_.path(), input); !concluded.ok())

@@ -10,6 +10,7 @@
 #include "controller/plan/known_symptom.h"
 #include "controller/run/round_span.h"
 #include "controller/run/vacuous_reason.h"
+#include "controller/store/crash_name.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -107,6 +108,8 @@ struct RunInfo {
   /// argv that replays the run until just before its violation. Empty: it has none, or cannot be replayed.
   std::vector<std::string> inspect = {};
   std::vector<KnownSymptom> known = {};  ///< as system.yaml listed them
+  /// The crashes that left a stack trace, by their position in the history as a decimal number.
+  std::map<std::string, CrashName> crashes = {};
 
   [[nodiscard]] bool is_simulated() const { return environment == "sim"; }
 };

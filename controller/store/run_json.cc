@@ -115,6 +115,7 @@ static void json_fields(JsonFields& json, RunInfo& info) {
   json.field_if_set("rounds", info.rounds);
   json.field_if_set("inspect", info.inspect);
   json.field_if_set("known", info.known);
+  json.field_if_set("crashes", info.crashes);
 }
 
 static void json_fields(JsonFields& json, OutcomeCounts& counts) {

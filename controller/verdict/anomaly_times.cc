@@ -91,8 +91,11 @@ Duration last_success(const RoundFacts& facts, std::size_t position, Fits fits) 
 
 void time_outages(const RoundFacts& facts, std::vector<TimedAnomaly>& all) {
   const HistoryTable& history = facts.history;
-  for (const NodeEnd& crash : crashes(history))
+  for (const NodeEnd& crash : crashes(history)) {
     all.push_back({"crashed", history.time(crash.position), history.time(crash.position), false});
+    const auto name = facts.info.crashes.find(std::to_string(crash.position));
+    all.back().places = {name == facts.info.crashes.end() ? crash.words : name->second.place()};
+  }
   for (const RecoveryProbe& probe : recovery_probes(history)) {
     const Duration began = history.time(probe.row.invoke);
     const Duration limit = began + facts.plan.expect_recovery;

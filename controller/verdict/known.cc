@@ -26,8 +26,9 @@ class KnownSymptoms {
       : facts_(facts), decision_(decision), rounds_(decision.rounds) {
     for (const Finding& finding : decision.findings) {
       if (finding.verdict == Verdict::kInvalid && !facts.info.known.empty() &&
-          (finding.checker == kFootprintsChecker || finding.checker == kRaces))
-        wrong_data_.append_range(time_anomalies(facts, finding));
+          (finding.checker == kFootprintsChecker || finding.checker == kRaces ||
+           finding.checker == "availability"))
+        placed_.append_range(time_anomalies(facts, finding));
     }
   }
 
@@ -114,15 +115,22 @@ class KnownSymptoms {
   }
 
  private:
-  /// Returns the tables in which the anomalies of this kind that showed in the same round are.
+  /// Returns the places of the anomalies of this kind that showed in the same round.
   [[nodiscard]] std::set<std::string> places_of(const RoundAnomaly& anomaly) const {
     std::set<std::string> places;
-    for (const TimedAnomaly& each : wrong_data_) {
+    for (const TimedAnomaly& each : placed_) {
       const auto after = std::ranges::upper_bound(rounds_, each.to, {}, &RoundResult::began);
       if (each.code == anomaly.code && after - rounds_.begin() == anomaly.last_round)
         places.insert_range(each.places);
     }
     return places;
+  }
+
+  /// Whether it is such as "lost write at rename snap/#", and a fault of the plan waits for that call.
+  [[nodiscard]] bool names_point(const KnownSymptom& entry, const std::string& symptom) const {
+    return std::ranges::any_of(facts_.plan.fault_events, [&](const FaultEvent& event) {
+      return event.trigger && entry.symptom == fmt::format("{} at {}", symptom, event.trigger->point.name());
+    });
   }
 
   /// Entries such as "lost write in TABLE" accept the anomaly only if together they name all of its tables.
@@ -132,7 +140,7 @@ class KnownSymptoms {
     for (const KnownSymptom& entry : facts_.info.known) {
       if (!fits_pattern(entry.round, round.name)) continue;
       for (const std::string& name : {std::string(report::symptom_of(anomaly.code)), anomaly.code}) {
-        if (entry.symptom == name) return &entry;
+        if (entry.symptom == name || names_point(entry, name)) return &entry;
         if (!entry.symptom.starts_with(std::string(name).append(kBeforeTable))) continue;
         const std::string table = entry.symptom.substr(name.size() + kBeforeTable.size());
         const auto is_named = [&](const std::string& place) { return fits_pattern(table, place); };
@@ -173,7 +181,7 @@ class KnownSymptoms {
   const RoundFacts& facts_;
   Decision& decision_;
   std::vector<RoundResult>& rounds_;
-  std::vector<TimedAnomaly> wrong_data_;  ///< Only these anomalies have tables.
+  std::vector<TimedAnomaly> placed_;  ///< Only these anomalies have places.
 };
 
 }  // namespace

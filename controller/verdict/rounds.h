@@ -111,7 +111,7 @@ struct TimedAnomaly {
   bool of_data = true;
   bool exact = true;                  ///< false: it is only an example
   std::string why = {};               ///< for its round; empty: the code says enough
-  std::set<std::string> places = {};  ///< The data of `commands` is wrong in these tables.
+  std::set<std::string> places = {};  ///< The tables with wrong data, or the name of a crash.
 };
 /// Whether the code says that the system did not recover.
 [[nodiscard]] bool is_outage(std::string_view code);

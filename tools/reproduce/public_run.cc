@@ -44,6 +44,7 @@ class PublicRun {
         has_own_values_(has_own_workload(run.plan) && !uses_commands(run.plan)) {}
 
   Status reduce() && {
+    if (!has_logs_) run_.info.crashes.clear();
     HistoryTable history;
     for (std::size_t i = 0; i < run_.history.size(); ++i) {
       Op op = run_.history.op(i);
