@@ -108,6 +108,7 @@ void RunLoop::State::add_client() {
 void RunLoop::State::on(const NodeObservation& observation) {
   if (observation.reachable) faults.seen_running(observation.node);
   examiner.nodes().observe(observation);
+  examiner.round_reads().observe(observation);
   if (powers.merges) agreement.observe(now.monotonic, observation);
   if (auto note = cluster.observe(observation)) output->steps.push_back(std::move(*note));
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 namespace ordeal {
 namespace {
@@ -34,6 +35,17 @@ void RoundReads::recorded(const Op& event) {
   if (plan_.workload.name == "set") judge_set(event);
 }
 
+void RoundReads::observe(const NodeObservation& observation) {
+  if (!is_active_ || !observation.reachable) return;
+  // Some clients report no terms, so a node that has followed in between counts as a new leader too.
+  if (observation.leader != observation.node) {
+    if (led_terms_.contains(observation.node)) led_terms_[observation.node].reset();
+  } else if (std::exchange(led_terms_[observation.node], observation.term) != observation.term &&
+             nodes_.had_faults()) {
+    exposed_.insert(observation.node);
+  }
+}
+
 void RoundReads::judge_set(const Op& event) {
   std::vector<Value>& added = added_[event.key];
   if (event.type == OpType::kInvoke) open_[event.process] = {event.value, added.size()};
@@ -55,7 +67,7 @@ void RoundReads::begin(MonotonicTime now) {
   for (int i = 0; i < kReadsPerNode && !changed_.empty(); ++i)
     keys.insert(changed_[rng_.below(changed_.size())]);
   for (const NodeId node : nodes_.entries()) {
-    if (!keys.empty() && nodes_.at(node).has_load && nodes_.at(node).served)
+    if (!keys.empty() && nodes_.at(node).has_load && nodes_.at(node).served && !unread_.contains(node))
       unread_[node].assign(keys.begin(), keys.end());
   }
 }
@@ -68,6 +80,19 @@ void RoundReads::replied(const ExaminerClients::Reply& reply) {
 
 void RoundReads::send_due(Now now, RunOutput& output) {
   if (now.monotonic >= deadline_) unread_.clear();
+  // Where nodes elect a leader, one that is cut off would only leave these reads unanswered.
+  for (const Op& event : led_terms_.empty() ? std::span<const Op>(output.history) : std::span<const Op>()) {
+    if (event.process != kNemesisProcess || event.type != OpType::kOk || event.f != "start-partition")
+      continue;
+    if (const std::string* node = event.value.member("that_node").as_string())
+      exposed_.insert(parse_node_name(*node));
+  }
+  for (const NodeId node : std::exchange(exposed_, {})) {
+    if (changed_.empty() || !std::ranges::contains(nodes_.entries(), node) || nodes_.stands_apart(node))
+      continue;
+    unread_[node].assign(changed_.begin(), changed_.end());
+    deadline_ = now.monotonic + kRoundReadsMax;
+  }
   for (auto& [node, keys] : unread_) {
     if (keys.empty() || clients_.count_open(node) > 0) continue;
     clients_.send(

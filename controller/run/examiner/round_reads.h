@@ -2,11 +2,14 @@
 // Judges each written round when it ends, if the plan stops at a violation. Each node is asked for some keys
 // that were changed lately, so a replica that differs shows before the next fault. The live checker judges
 // the answers for registers, and this class those for sets. The verdict is always the checkers'.
+// A replica's own data may show only while it leads or serves alone, so such a node is asked for all of those
+// keys.
 
 #include "controller/run/examiner/examiner_part.h"
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -19,6 +22,7 @@ class RoundReads : private ExaminerPart {
   RoundReads(const ExaminerPart& part, Rng rng);
 
   void recorded(const Op& event);
+  void observe(const NodeObservation& observation);
   void replied(const ExaminerClients::Reply& reply);
   /// The cluster has recovered from a round.
   void begin(MonotonicTime now);
@@ -39,6 +43,9 @@ class RoundReads : private ExaminerPart {
   Rng rng_;
   std::deque<Value> changed_;  ///< the latest last
   std::map<NodeId, std::vector<Value>> unread_;
+  std::set<NodeId> exposed_;  ///< they have just begun to lead or to serve alone
+  /// Of the nodes that have ever led: the term in which each leads now.
+  std::map<NodeId, std::optional<Term>> led_terms_;
   MonotonicTime deadline_;
   std::map<Value, std::vector<Value>> added_;  ///< by key, in the order of their acknowledgements
   std::map<ProcessId, Request> open_;

@@ -66,6 +66,34 @@ TEST(Rounds, ThatNodeIsTheTargetOfTheFaultBefore) {
   EXPECT_EQ(nodes["start-pause"], nodes["start-kill"]);
 }
 
+TEST(Rounds, ANodeThatBeginsToLeadOrToServeAloneIsAskedForTheLatestKeys) {
+  Plan plan = plan_of_rounds({in_round(1, {"partition", "isolate-one", "n2"})});
+  plan.fault_events.front().length = seconds(4);
+  plan.stop_at_violation = true;
+  plan.workload.keys = 8;
+  const auto keys_read_during_fault = [&](bool has_leader, NodeId elected) {
+    Script script;
+    script.hosting = ClientHosting::kInController;
+    script.has_leader = has_leader;
+    // The load of the built-in store waits for a leader, but hearsay is enough.
+    script.at_ms[300] = {NodeObservation{NodeId(4), true, "follower", Term(1), NodeId(1), {}, {}}};
+    if (elected != kNoNode)
+      script.at_ms[3500] = {NodeObservation{elected, true, "leader", Term(2), elected, {}, {}}};
+    std::map<NodeId, std::set<Value>> keys;
+    for (const Op& op : drive(plan, 1, script).history) {
+      if (op.f == "start-partition") keys.clear();
+      if (op.f == "stop-partition") return keys;
+      if (op.type == OpType::kInvoke && op.f == "read" && op.extra.contains("examiner"))
+        keys[op.node].insert(op.key);
+    }
+    ADD_FAILURE() << "the fault never ended";
+    return keys;
+  };
+  EXPECT_EQ(keys_read_during_fault(true, NodeId(2))[NodeId(2)].size(), 8U);
+  EXPECT_EQ(keys_read_during_fault(false, kNoNode)[NodeId(2)].size(), 8U);
+  EXPECT_LT(keys_read_during_fault(true, kNoNode)[NodeId(2)].size(), 8U);
+}
+
 TEST(Rounds, MistakesSayWhatToDo) {
   const auto advice = [](const Plan& plan) {
     return check_plan(plan).ok() ? "" : check_plan(plan).error().message;
