@@ -161,8 +161,18 @@ bool is_stored_plan(const std::filesystem::path& file) {
   return !file.empty() && std::filesystem::exists(file.parent_path() / report::file_names::kRunInfo, ignored);
 }
 
+/// The plan of a search's problem names the system's own folder, so that it tests a fix. In a search that was
+/// copied elsewhere, the copy of a kept run stands in. Empty: there is none.
+std::string copy_in_search(const std::filesystem::path& plan_file) {
+  for (const std::filesystem::path& run : os::list_folder(plan_file.parent_path() / "../kept/search")) {
+    if (env::find_system_file(run / env::kSystemCopy)) return run / env::kSystemCopy;
+  }
+  return "";
+}
+
 /// --system and --set, or what the plan says; the folder becomes absolute, since the run works elsewhere.
-Status choose_system(const PlanOptions& options, const std::string& given, Plan& plan) {
+Status choose_system(const PlanOptions& options, const std::string& given, Plan& plan,
+                     std::vector<std::string>& notes) {
   if (!options.system.empty()) {
     // The original folder takes the place of a published copy, so the options still apply.
     const bool replaces_copy =
@@ -172,8 +182,16 @@ Status choose_system(const PlanOptions& options, const std::string& given, Plan&
     if (!replaces_copy) plan.system = {};
     plan.system.folder = options.system;
   } else if (system_kind(plan).has_folder) {
-    const Result<std::string> found =
+    Result<std::string> found =
         find_system_beside(plan.system.folder, options.beside.value_or(options.plan_file));
+    if (const std::string copy =
+            found.ok() && env::find_system_file(*found) ? "" : copy_in_search(options.plan_file);
+        !copy.empty()) {
+      notes.push_back(
+          fmt::format("the system's folder {} is not there, so this run uses the search's copy of it",
+                      terminal_text(plan.system.folder)));
+      found = copy;
+    }
     if (!found.ok()) return found.error();
     // The plan may lie behind a link, from which `..` leads elsewhere.
     std::error_code error;
@@ -277,7 +295,7 @@ Status name_nodes_of_system(const SystemDescription& system, const PlanOptions& 
     return invalid_argument(fmt::format("{} is {}, but the application has {} replicas. Remove it",
                                         options.nodes ? "--nodes" : "`nodes` in the plan", asked,
                                         plan.nodes));
-  made.notes = notes_on_names(*replicas, plan);
+  made.notes.append_range(notes_on_names(*replicas, plan));
   const std::optional<PlanProblem> problem = resolve_names(*replicas, plan);
   if (!problem) return {};
   const std::string place = place_in_plan(options, made, problem->path);
@@ -310,7 +328,8 @@ Result<MadePlan> make_plan(const PlanOptions& options) {
   Result<MadePlan> made = read_given_plan(options);
   if (!made.ok()) return made;
   Plan& plan = made->plan;
-  if (Status status = choose_system(options, made->given, plan); !status.ok()) return status.error();
+  if (Status status = choose_system(options, made->given, plan, made->notes); !status.ok())
+    return status.error();
   const std::optional<SystemDescription> system = env::peek_at_system(plan);
   const Result<std::string> system_plan =
       system ? env::apply_system_plan(*system, made->given, options.nodes.value_or(0), plan) : std::string();
@@ -370,7 +389,7 @@ std::string usual_environment(const PlanOptions& options) {
   if (std::error_code ignored; !std::filesystem::is_regular_file(options.plan_file, ignored))
     looked_at.plan_file.clear();
   Result<MadePlan> made = read_given_plan(looked_at);
-  if (!made.ok() || !choose_system(looked_at, made->given, made->plan).ok()) return {};
+  if (!made.ok() || !choose_system(looked_at, made->given, made->plan, made->notes).ok()) return {};
   const std::optional<SystemDescription> system = env::peek_at_system(made->plan);
   return system && system->source ? env::environment_of(system->source->kind) : "";
 }
