@@ -16,7 +16,7 @@ import test_main
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).parent / "store"))
-from bugs import HELD_OUT, NAMES, TUNING, Bugs, parse  # noqa: E402
+from bugs import HELD_OUT, LATE, NAMES, TUNING, Bugs, parse  # noqa: E402
 from disk import Corrupt, DiskError  # noqa: E402
 from fakes import Crash, MemoryDisk, RecordedBugs  # noqa: E402
 from storage import Storage  # noqa: E402
@@ -146,14 +146,15 @@ class OptionTest(unittest.TestCase):
     def test_groups_and_exclusions(self) -> None:
         self.assertEqual(parse("none"), set())
         self.assertEqual(len(parse("all")), 21)
-        self.assertEqual(parse("all,-tuning"), set(HELD_OUT))
+        self.assertEqual(parse("all,-tuning,-late"), set(HELD_OUT))
+        self.assertEqual(parse("late"), set(LATE))
         self.assertEqual(parse("tuning,-torn-tail"), set(TUNING) - {"torn-tail"})
         self.assertEqual(parse("torn-tail,stale-ack"), {"torn-tail", "stale-ack"})
         self.assertRaises(SystemExit, parse, "all,-typo")
 
 
 def load_tests(loader: unittest.TestLoader, tests: unittest.TestSuite, _: str | None) -> unittest.TestSuite:
-    return unittest.TestSuite([tests, loader.loadTestsFromName("held_out_test")])
+    return unittest.TestSuite([tests, loader.loadTestsFromNames(["held_out_test", "late_test"])])
 
 
 if __name__ == "__main__":

@@ -7,8 +7,9 @@ TUNING = ("headless-segment", "torn-tail", "index-before-state", "early-compacti
           "wall-lease", "forgotten-answer", "leaked-quota")
 HELD_OUT = ("late-vote", "refused-write", "failed-install", "negative-duration", "expired-session",
             "inherited-retry", "lost-grant")
-NAMES = TUNING + HELD_OUT
-GROUPS = {"all": NAMES, "tuning": TUNING, "none": (), "": ()}
+LATE = ("late-append", "late-snapshot", "compacted-append")
+NAMES = TUNING + HELD_OUT + LATE
+GROUPS = {"all": NAMES, "tuning": TUNING, "late": LATE, "none": (), "": ()}
 STUCK_S = 4  # A node that a bug has kept from serving for this long counts as damaged.
 
 
@@ -18,7 +19,8 @@ def parse(text: str) -> set[str]:
     for word in text.split(","):
         name = word.removeprefix("-")
         if name not in NAMES and name not in GROUPS:
-            raise SystemExit(f"Unknown bug {name}. Use none, all, tuning, or some of {','.join(TUNING)}.")
+            raise SystemExit(f"Unknown bug {name}. Use none, all, tuning, late, or some of "
+                             f"{','.join(TUNING)}.")
         chosen = set(GROUPS.get(name, [name]))
         names = names | chosen if name == word else names - chosen
     return names

@@ -15,9 +15,9 @@ SESSION_S = 10
 
 
 class State:
-    def __init__(self, storage: Storage) -> None:
+    def __init__(self, storage: Storage, snapshot: str | None = None) -> None:
         self.storage, self.bugs = storage, storage.bugs
-        stored = json.loads(storage.snapshot)
+        stored = json.loads(snapshot or storage.snapshot)
         self.values: dict[str, Any] = stored.get("values", {})
         self.sessions: dict[str, Message] = stored.get("sessions", {})
         self.executed: dict[str, Message] = {}  # The first answer to each write. It serves only as evidence.

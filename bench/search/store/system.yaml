@@ -1,4 +1,4 @@
-# A replicated key-value store with 21 timing bugs, which are off by default. See ../README.md.
+# A replicated key-value store with 24 timing bugs, which are off by default. See ../README.md.
 version: 1
 name: store
 nodes: 3
