@@ -1,9 +1,10 @@
 """Every stored search continues with the same findings."""
+import json
 import signal
 import subprocess
 
 import test_main
-from release import ENVIRONMENT, ORDEAL, OnCopy
+from release import ENVIRONMENT, ORDEAL, OnCopy, read_json
 
 COMMAND = "search", "--system", "notebook", "--rate", "20", "--seed", "1", "--store", "searched"
 # This release stored version 1 of the records.
@@ -35,7 +36,7 @@ class Searches(OnCopy):
         finished = self.resume()
         self.assert_output(self.folder / "expected/search", finished, reworded=reworded)
         # The kept run of version 1 is a shrunk one, which the page replaces when it has shrunk again.
-        shown = "#problem-1" if release == FIRST else f"{failed}/report.html"
+        shown = 'id="problem-1"' if release == FIRST else f"{failed}/report.html"
         self.assertTrue(shown in (search / "report.html").read_text())
         self.assertTrue((search / failed / "saved-data/n1/log").exists())
         return finished.stdout
@@ -43,15 +44,21 @@ class Searches(OnCopy):
     def test_the_same_command_continues_with_the_same_findings(self):
         for release in (str(store.parent) for store in self.each("**/searched", 4)):
             if release != FIRST:
+                old = read_json(self.top / release / "expected/search.json")["results"]
+                # A title no longer tells several faults, but it still ends with the same result.
+                long = [i for i, result in enumerate(old) if ", and " in result["summary"]]
                 with self.subTest(release):
-                    self.assert_continues(release)
+                    new = json.loads(self.assert_continues(release, [f".results.{i}.summary" for i in long]))
+                    for i in long:
+                        result = old[i]["summary"].split(",")[-1]
+                        self.assertTrue(new["results"][i]["summary"].endswith(result))
 
     def test_a_search_of_version_1_continues_with_the_same_findings(self):
         # "Leads to" now needs a control run, and the summary counts trials. The failures are shrunk again,
         # so their repeats are counted anew.
         changed = (".results.0.summary", ".results.1.summary", ".results.0.details.failed")
         out = self.assert_continues(FIRST, reworded=changed)
-        self.assertRegex(out, r"killing a node just before it writes log .* to a lost write")
+        self.assertRegex(out, r"as a node writes log, .* to a lost write")
 
     def test_the_plan_of_a_problem_at_a_file_call_still_fails(self):
         (plan,) = self.each(f"{FIRST}/searched/**/problems/1.yaml", 1)

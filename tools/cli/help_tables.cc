@@ -30,6 +30,7 @@ ExampleTable examples_of_testing() {
         {"ordeal doctor --clean", "Clean up after a killed run."}}},
       {"search",
        {{"ordeal search --system mydb --for 8h --jobs 2", "Search the system in the folder mydb overnight."},
+        {"ordeal search --system mydb --recheck", "Check which of its problems are fixed."},
         {"ordeal search --plant R5 --for 15m", "Search the built-in nodes for a planted bug."}}},
       {"races",
        {{"ordeal races --system shop", "Play the races of each request in shop/system.yaml."},
@@ -135,6 +136,7 @@ std::vector<HelpGroup> flag_groups(std::string_view command) {
         output,
         {"Docker and other environments", {"--env", "--attach", "--selector", "--record-replies", "--yes"}}};
   }
+  if (command == "search") return {{"Check a fix", {"--recheck", "--problem"}}};
   if (command == "maelstrom test") {
     return {{"Nodes", {"--node-count", "--nodes", "--node", "--nodes-file", "--topology", "--init-timeout"}},
             {"Load",
@@ -157,7 +159,8 @@ std::vector<std::string_view> common_flags(std::string_view command) {
     return {"--plan",     "--protocol", "--plant",      "--seed",    "--seeds", "--shrink", "--bin",
             "--workload", "--nodes",    "--time-limit", "--nemesis", "--jobs",  "--verbose"};
   if (command == "search")
-    return {"--system", "--set", "--for", "--jobs", "--env", "--workload", "--store", "--summary", "--json"};
+    return {"--system", "--set",      "--for",   "--recheck", "--jobs",
+            "--env",    "--workload", "--store", "--summary", "--json"};
   return {};
 }
 

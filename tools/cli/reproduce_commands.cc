@@ -121,13 +121,16 @@ int shrink_command(ShrinkFlags flags) {
     return kExitUnknown;
   }
   const reproduce::ShrinkResult& shrunk = **result;
-  fmt::print(
-      "\n{}",
-      fit_output(printable(fmt::format(
-                     "{}\nThe plan has {}{}, and {}.\n", shrunk.sentence, plural(shrunk.faults, "fault"),
-                     shrunk.repeat == 1 ? "" : fmt::format(", played up to {} times", shrunk.repeat),
-                     shrunk.rate_text())),
-                 0));
+  std::string steps;
+  for (std::size_t i = 0; i < shrunk.steps.size(); ++i)
+    steps += fmt::format("  {}) {}\n", i + 1, shrunk.steps[i]);
+  fmt::print("\n{}",
+             fit_output(printable(fmt::format(
+                            "{}\n{}The plan has {}{}, and {}.\n", shrunk.sentence, steps,
+                            plural(shrunk.faults, "fault"),
+                            shrunk.repeat == 1 ? "" : fmt::format(", played up to {} times", shrunk.repeat),
+                            shrunk.rate_text())),
+                        0));
   print_line("plan: " +
              (run->directory / reproduce::kShrunkFolder / report::file_names::kPlanGiven).string());
   if (place->is_guest)

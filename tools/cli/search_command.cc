@@ -34,6 +34,7 @@ struct SearchFlags {
   search::Options options;
   std::string environment;
   std::vector<std::string> without;
+  std::vector<std::uint32_t> problems;
   env::PlaceSettings places;
   ParallelOptions parallel;
   double seconds = 3600;
@@ -137,12 +138,17 @@ int search_command(SearchFlags flags) {
   options.shards = flags.shard ? flags.shard->count : 1;
   options.seed = flags.plan.seed;
   options.ends_on_time = !flags.until;
-  for (const search::Method method : {search::Method::kAimed, search::Method::kSequence,
-                                      search::Method::kFailover, search::Method::kDense}) {
+  for (const search::Method method :
+       {search::Method::kAimed, search::Method::kSequence, search::Method::kFailover, search::Method::kDense,
+        search::Method::kLate}) {
     if (std::ranges::count(flags.without, search::to_text(method)) > 0) options.without.insert(method);
   }
-  if (options.without.size() == 4)
+  if (options.without.size() == 5)
     return refuse(invalid_argument("--without names every method. Remove one of these flags"));
+  options.problems.insert_range(flags.problems);
+  if (options.rechecks && (flags.parallel.pods > 0 || flags.shard))
+    return refuse(
+        invalid_argument("--recheck runs on one machine. Remove --parallel and --shard, and use --jobs"));
   if (flags.parallel.pods > 0) return search_in_pods(flags, *setting);
   if (Status reached = place->check_reach ? place->check_reach() : Status(); !reached.ok())
     return refuse(reached.error());
@@ -183,6 +189,12 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
   add_value(command, "--for", "TIME", flags->seconds,
             "Search for this long, such as 15m or 8h. It may take 30 s more. Default: 1h.")
       ->transform(seconds_from(0, true));
+  command.add_flag("--recheck", flags->options.rechecks,
+                   "Play the problems of the latest search against today's build, and report each as fixed, "
+                   "still there or undecided.");
+  add_number(command, "--problem", {1, UINT32_MAX}, flags->problems,
+             "Recheck only problem N. May be repeated.")
+      ->needs("--recheck");
   add_number(command, "--jobs", {1, 64}, flags->options.jobs,
              "Make N runs at a time. Default: as many as the machine has room for, and 1 on Kubernetes.");
   add_value(command, "--set", "KEY=VALUE", plan.settings, "Set an option of the system. May be repeated.");
@@ -197,8 +209,8 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
   add_value(command, "--plant", "ID", plan.plants,
             "Switch on a planted bug of a built-in protocol. May be repeated.");
   add_value(command, "--without", "METHOD", flags->without,
-            "Leave out a method: aimed, sequence, failover or dense. May be repeated.")
-      ->check(one_of({"aimed", "sequence", "failover", "dense"}));
+            "Leave out a method: aimed, sequence, failover, dense or late. May be repeated.")
+      ->check(one_of({"aimed", "sequence", "failover", "dense", "late"}));
   add_number(command, "--seed", {0}, plan.seed, "Seed the search's random choices. Default: a random seed.");
   add_value(command, "--env", "ENV", flags->environment,
             "Run the nodes in local, docker or k8s. Default: local, or the one that can start the system's "
@@ -215,8 +227,9 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
   add_parallel_option(command, flags->parallel, "the search");
   add_kubernetes_options(command, flags->places);
   command.footer(
-      "Exit codes: 0 no new problem, 1 a problem, 2 too little was tested, 254 bad arguments,\n"
-      "255 internal error or something missing on this machine. See docs/guides/search.md.");
+      "Exit codes: 0 no new problem, 1 a problem, 2 too little was tested or a recheck is undecided,\n"
+      "254 bad arguments, 255 internal error or something missing on this machine.\nSee "
+      "docs/guides/search.md.");
   command.callback([flags, &chosen] { chosen = [flags] { return search_command(*flags); }; });
 }
 

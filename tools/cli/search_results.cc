@@ -12,9 +12,25 @@ namespace ordeal::cli {
 namespace {
 
 std::string route_text(const search::Found& route) {
-  std::string text = fmt::format("{}\n   {}\n", route.sentence, route.says);
+  std::string text = route.sentence + "\n";
+  for (std::size_t i = 0; i < route.steps.size(); ++i)
+    text += fmt::format("     {}) {}\n", i + 1, route.steps[i]);
+  text += fmt::format("   {}\n", route.says);
   for (const std::string& line : route.log_lines) text += fmt::format("   {}\n", line);
   return fmt::format("{}   {}\n   {}\n", text, route.repeat_text, route.command);
+}
+
+std::string problem_text(const search::FoundProblem& problem) {
+  const search::Found& main = problem.routes.front();
+  std::string text = fmt::format("{}. {}{}", problem.number, main.known ? "Known: " : "", route_text(main));
+  std::size_t guesses = 0;
+  for (const search::Found& route : std::span(problem.routes).subspan(1)) {
+    guesses += route.confirmed ? 0 : 1;
+    if (route.confirmed) text += fmt::format("   Also: {}\n     {}\n", route.sentence, route.command);
+  }
+  if (guesses > 0)
+    text += fmt::format("   The page lists {} of this kind.\n", plural(guesses, "further failure"));
+  return printable(text);
 }
 
 Value::Map route_value(const search::Found& route) {
@@ -22,7 +38,51 @@ Value::Map route_value(const search::Found& route) {
   return {{"command", route.command},          {"failed", count(route.repeats.failed)},
           {"runs", count(route.repeats.runs)}, {"confirmed", route.confirmed},
           {"sentence", route.sentence},        {"log_lines", JsonFields::value_of(route.log_lines)},
-          {"repeated", route.has_repeated}};
+          {"repeated", route.has_repeated},    {"faults", JsonFields::value_of(route.steps)}};
+}
+
+/// An unconfirmed failure gets one line, unless the search has found nothing surer.
+void report_problems(const search::Outcome& outcome) {
+  std::set<std::string> names;
+  std::set<std::string> full_names;
+  const bool has_surer = std::ranges::any_of(outcome.problems, [](const search::FoundProblem& each) {
+    return each.routes.front().confirmed && !each.routes.front().known;
+  });
+  bool is_folded = false;
+  for (const search::FoundProblem& problem : outcome.problems) {
+    const search::Found& main = problem.routes.front();
+    const std::string text = problem_text(problem);
+    const bool folds = !main.confirmed && has_surer;
+    if (folds && !std::exchange(is_folded, true))
+      fmt::print("Not confirmed. The page has their plans and runs.\n");
+    fmt::print("{}", folds ? text.substr(0, text.find('\n') + 1) : text);
+    Value::List others;
+    for (const search::Found& route : std::span(problem.routes).subspan(1))
+      others.emplace_back(route_value(route));
+    Value::Map details = route_value(main);
+    details.emplace("number", std::int64_t{problem.number});
+    details.emplace("other_plans", std::move(others));
+    details.emplace("known_as", main.known_entries.front());
+    // Programs track a result by its name, so that stays short unless another problem has it.
+    std::string name = names.insert(main.wide_name).second ? main.wide_name : main.name;
+    if (!full_names.insert(name).second) name = fmt::format("{} ({})", name, main.sentence);
+    record_result({name, main.known ? kExitValid : kExitInvalid, main.known ? "known" : "invalid",
+                   main.sentence, text, std::nullopt, outcome.page, std::move(details)});
+  }
+}
+
+Value::List report_rechecks(const search::Outcome& outcome) {
+  Value::List all;
+  for (const auto& [number, result, title, why, was_confirmed] : outcome.rechecked) {
+    if (!outcome.summary.rechecked.empty())
+      fmt::print("{}", printable(fmt::format("{}: {}. {}\n   {}\n", to_text(result), number, title, why)));
+    all.emplace_back(Value::Map{{"number", std::int64_t{number}},
+                                {"result", std::string(to_text(result))},
+                                {"sentence", title},
+                                {"why", why},
+                                {"confirmed", was_confirmed}});
+  }
+  return all;
 }
 
 /// A shard's record is input, and must not lead out of its store.
@@ -39,38 +99,13 @@ Result<std::filesystem::path> folder_in(const shards::ShardSet& set, const shard
 int report_search(const search::Outcome& outcome) {
   const search::Summary& summary = outcome.summary;
   const auto count = JsonFields::value_of<std::uint64_t>;
-  std::set<std::string> names;
-  std::set<std::string> full_names;
-  for (std::size_t i = 0; i < outcome.problems.size(); ++i) {
-    const search::Found& problem = outcome.problems[i].front();
-    std::string text = fmt::format("{}. {}{}", i + 1, problem.known ? "Known: " : "", route_text(problem));
-    Value::List others;
-    std::size_t guesses = 0;
-    for (const search::Found& route : std::span(outcome.problems[i]).subspan(1)) {
-      others.emplace_back(route_value(route));
-      guesses += route.has_repeated ? 0 : 1;
-      if (route.has_repeated)
-        text +=
-            fmt::format("   Also: {}\n     {}\n     {}\n", route.sentence, route.repeat_text, route.command);
-    }
-    if (guesses > 0)
-      text += fmt::format("   The page lists {} of this kind that no plan has repeated.\n",
-                          plural(guesses, "further failure"));
-    text = printable(text);
-    fmt::print("{}", text);
-    Value::Map details = route_value(problem);
-    details.emplace("other_plans", std::move(others));
-    details.emplace("known_as", problem.name);
-    // Programs track a result by its name, so that stays short unless another problem has it.
-    std::string name = names.insert(problem.wide_name).second ? problem.wide_name : problem.name;
-    if (!full_names.insert(name).second) name = fmt::format("{} ({})", name, problem.sentence);
-    record_result({name, problem.known ? kExitValid : kExitInvalid, problem.known ? "known" : "invalid",
-                   problem.sentence, text, std::nullopt, outcome.page, std::move(details)});
-  }
+  report_problems(outcome);
+  Value::List rechecked = report_rechecks(outcome);
   for (const std::string& trial : outcome.unclear) fmt::print("unclear: {}\n", printable(trial));
   for (const std::string& note : outcome.heading.notes) fmt::print("not checked: {}\n", printable(note));
   fmt::print("{}\n", summary.conclusion());
   fmt::print("page: {}\n", printable(outcome.page.string()));
+  if (!summary.rechecked.empty()) fmt::print("next: to search on, repeat the command without --recheck\n");
   record_result({outcome.heading.system, summary.exit_code(), report::verdict_of_exit(summary.exit_code()),
                  summary.conclusion(), "", std::nullopt, outcome.page,
                  Value::Map{{"runs", count(summary.runs)},
@@ -84,6 +119,8 @@ int report_search(const search::Outcome& outcome) {
                             {"points_tried", count(summary.points_tried)},
                             {"problems", count(summary.problems)},
                             {"known", count(summary.known)},
+                            {"confirmed", count(summary.confirmed)},
+                            {"rechecked", std::move(rechecked)},
                             {"unclear", JsonFields::value_of(outcome.unclear)},
                             {"unchecked", JsonFields::value_of(outcome.heading.notes)}}});
   const int of_error = exit_with("search", outcome.status, Stage::kRun);
@@ -99,8 +136,7 @@ shards::ShardRecord search_shard_record(const search::Setting& setting, shards::
                       {"system", setting.heading.system},
                       {"notes", JsonFields::value_of(setting.heading.notes)},
                       {"flags", setting.heading.flags},
-                      {"known", JsonFields::value_of(setting.scope.known)},
-                      {"known_symptoms", JsonFields::value_of(setting.scope.known_symptoms)}}};
+                      {"known_symptoms", JsonFields::value_of(setting.scope.known)}}};
 }
 
 Status import_search_shards(const shards::ShardSet& set, search::Ledger& ledger) {
@@ -125,8 +161,7 @@ int merge_search_shards(const shards::ShardSet& set, const std::string& store) {
   Result<search::Folder> folder =
       path.ok() ? search::Folder::open(store / *path, std::nullopt) : path.error();
   if (!folder.ok()) return exit_with("merge", folder.error(), Stage::kNoRun);
-  search::Scope scope{{}, {}, JsonFields::member<Texts>(details, "known")};
-  scope.known_symptoms = JsonFields::member<std::vector<KnownSymptom>>(details, "known_symptoms");
+  search::Scope scope{{}, {}, JsonFields::member<std::vector<KnownSymptom>>(details, "known_symptoms")};
   search::Ledger ledger(
       {JsonFields::member<std::string>(details, "system"), JsonFields::member<Texts>(details, "notes"),
        JsonFields::member<std::string>(details, "flags")},

@@ -10,6 +10,7 @@
 #include "os/files.h"
 #include "tools/reproduce/replays.h"
 #include "tools/search/folder.h"
+#include "tools/search/wording.h"
 #include "tools/search/worker.h"
 
 #include <fmt/format.h>
@@ -27,6 +28,7 @@ static void json_fields(JsonFields& json, ShrinkResult& result) {
   json.field("control_runs", result.control_runs);
   json.field("example", result.example);
   json.field("finished", result.is_finished);
+  json.field("steps", result.steps);
 }
 
 namespace {
@@ -65,7 +67,8 @@ std::string job_words(const search::Job& job) {
 
 Result<ShrinkResult> publish(const search::Shrunk& shrunk, const std::string& name,
                              const std::filesystem::path& folder, const env::Secrets& secrets) {
-  const ShrinkResult result{search::Cause(shrunk.events(), shrunk.example).sentence(shrunk.is_confirmed()),
+  const search::Cause cause(shrunk.events(), shrunk.example);
+  const ShrinkResult result{search::title_of(cause, shrunk.is_confirmed()),
                             shrunk.events().size(),
                             shrunk.job.times,
                             shrunk.repeats.failed,
@@ -73,7 +76,8 @@ Result<ShrinkResult> publish(const search::Shrunk& shrunk, const std::string& na
                             shrunk.control.failed,
                             shrunk.control.runs,
                             std::filesystem::path(shrunk.example.record->run).filename(),
-                            !shrunk.next};
+                            !shrunk.next,
+                            search::steps_of(cause)};
   Plan plan = shrunk.job.plan();
   plan.name = name;
   plan.expect_faults = faults_expected(plan) / plan.rounds_repeat;

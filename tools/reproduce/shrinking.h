@@ -25,6 +25,7 @@ struct ShrinkResult {
   std::uint64_t control_runs = 0;
   std::string example;  ///< the name of a failed run of the plan, in shrunk/kept/search
   bool is_finished = false;
+  std::vector<std::string> steps = {};  ///< its faults in words
 
   /// "fails in 4 of 5 runs, and in 0 of 2 without its last fault".
   [[nodiscard]] std::string rate_text() const;

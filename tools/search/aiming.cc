@@ -1,5 +1,7 @@
 #include "tools/search/aiming.h"
 
+#include "common/message_fault.h"
+
 #include <algorithm>
 #include <cmath>
 
@@ -10,6 +12,7 @@ using Way = Catalogue::Way;
 
 constexpr Duration kWindowMax = seconds(8);
 constexpr double kSureChance = 0.7;
+constexpr double kFairChance = 0.3;
 constexpr std::size_t kRacersMax = 6;
 constexpr std::size_t kVolleyMax = 6;
 
@@ -95,7 +98,8 @@ void Aimer::add_candidates(const Point& point, const Catalogue::Entry& entry, do
       const bool is_own =
           phase == quickest->first || (phase == Catalogue::Phase::kCatchUp && way.chance > 0.5);
       const double effort = std::log2(1 + way.seconds / timing_.recovery.seconds()) * (is_own ? 0.25 : 0.5);
-      const double tried = tries.passed + 0.6 * tries.unclear + 3.0 * tries.failed + 0.15 * elsewhere +
+      const double tried = tries.passed + 0.5 * tries.passed_before + 0.6 * tries.unclear +
+                           3.0 * tries.failed + 0.15 * elsewhere +
                            (tries.workloads.contains(workload_) ? 0.3 : 0);
       // A common call is cheap to reach, and stands for many different moments.
       const double cost = (is_common ? 0.5 : 1.3) * tried +
@@ -241,6 +245,29 @@ std::optional<Trial> Aimer::next() {
   }
   if (rng_.chance(4, 5)) anchor(events);
   return Trial{std::move(events), Method::kAimed, scene};
+}
+
+Events Aimer::wait_for_a_message() {
+  // Each kind of message gets the same chance, however seldom it is sent.
+  std::map<Point, const Candidate*> kinds;
+  const auto seconds_to = [&](const Candidate& each) {
+    return (likely_length_of(each.way->second.events, timing_.recovery).seconds() + 1) / each.chance;
+  };
+  for (const Candidate& each : candidates_) {
+    const FilePoint& call = each.aim.point.call;
+    if (!call.is_send() || call.file != kToPeers || call.follows.empty() || each.chance < kFairChance)
+      continue;
+    const Candidate*& quickest = kinds.try_emplace(each.aim.point, &each).first->second;
+    if (seconds_to(each) < seconds_to(*quickest)) quickest = &each;
+  }
+  if (kinds.empty()) return {};
+  const Candidate& chosen =
+      *std::next(kinds.begin(), static_cast<std::ptrdiff_t>(rng_.below(kinds.size())))->second;
+  Events events = chosen.way->second.events;
+  events.push_back(event_for(chosen, chosen.way->second));
+  events.back().races = false;
+  events.back().trigger->after = {};
+  return events;
 }
 
 void Aimer::anchor(Events& events) {

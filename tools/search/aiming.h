@@ -34,6 +34,9 @@ class Aimer {
   /// Lets the first fault of each round wait for a common call at its target. In the middle of a write, it
   /// meets more open work than at a random time.
   void anchor(Events& events);
+  /// The faults that lead to one kind of message between the nodes, and last an event that waits for its
+  /// send. Empty: no such send is known.
+  [[nodiscard]] Events wait_for_a_message();
 
  private:
   struct Candidate {

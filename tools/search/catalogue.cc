@@ -39,6 +39,22 @@ bool is_incidental(Phase phase) {
 
 }  // namespace
 
+void Catalogue::inherit(const std::deque<Record>& earlier) {
+  earlier_ = &earlier;
+  for (const Record& record : earlier) {
+    for (const Sighting& sighting : record.sightings) {
+      if (sighting.point.is_file_call()) mask_.learn(sighting.point.call.file);
+    }
+  }
+  for (const Record& record : earlier) add(record);
+  took_ = {};
+  for (auto& [point, entry] : entries_) {
+    entry.is_inherited = true;
+    entry.found_after = {};
+    for (auto& [kind, tries] : entry.tries) tries = {.passed_before = tries.passed};
+  }
+}
+
 void Catalogue::add_last(const std::deque<Record>& records) {
   bool has_grown = false;
   for (bool grows = true; std::exchange(grows, false);) {
@@ -54,6 +70,7 @@ void Catalogue::add_last(const std::deque<Record>& records) {
   if (has_grown) {
     Catalogue fresh;
     fresh.mask_ = std::move(mask_);
+    if (earlier_ != nullptr) fresh.inherit(*earlier_);
     for (std::size_t i = 0; i + 1 < records.size(); ++i) fresh.add(records[i]);
     *this = std::move(fresh);
   }
@@ -79,8 +96,7 @@ void Catalogue::add(const Record& record) {
       add_try(record, played, place);
   }
   const double rate = std::max(record.job.base.load.rate, 1U);
-  if (record.job.trials.empty() || record.job.trials.back().method != Method::kDense)
-    rate_ = std::max(rate_, rate);
+  if (record.job.trials.empty() || record.job.method() != Method::kDense) rate_ = std::max(rate_, rate);
   for (const Watch watch : watches) steady_[watch] += steady.seconds() * rate;
 }
 
@@ -105,6 +121,7 @@ void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   const auto [found, is_new] = entries_.try_emplace(key_of(std::move(point)));
   Entry& entry = found->second;
   if (is_new) entry.found_after = took_;
+  entry.is_inherited = false;
   entry.calls += sighting.calls;
   entry.settings.insert(record.job.settings());
   if (sighting.after > kEventsInWayMax) return;

@@ -35,6 +35,7 @@ class Catalogue {
     std::uint32_t failed = 0;
     std::uint32_t unclear = 0;  ///< the fault had no effect, or the run proved nothing about it
     std::set<std::string> workloads = {};
+    std::uint32_t passed_before = 0;  ///< in an earlier search, so it says nothing certain of this build
 
     [[nodiscard]] std::uint32_t hits() const { return passed + failed + unclear; }
   };
@@ -44,8 +45,12 @@ class Catalogue {
     std::set<std::string> settings;  ///< as of Job, with which it was seen
     std::map<std::string, Way> ways;
     std::map<std::pair<Action, Phase>, Tries> tries;
+    bool is_inherited = false;  ///< only an earlier search has seen it
   };
 
+  /// Learns the points of an earlier search, and the ways to them. The records must outlive this. Requires:
+  /// it is empty.
+  void inherit(const std::deque<Record>& earlier);
   /// Takes in the last of the records, which are in the order in which the runs ended.
   void add_last(const std::deque<Record>& records);
 
@@ -69,6 +74,7 @@ class Catalogue {
   void add_sighting(const Record& record, const Sighting& sighting);
   void add_try(const Record& record, const Played& played, std::size_t place);
 
+  const std::deque<Record>* earlier_ = nullptr;
   NameMask mask_;
   std::map<Point, Entry> entries_;
   std::map<Point, std::uint64_t> sends_;  ///< how often each was seen

@@ -1,6 +1,5 @@
 #include "tools/search/cause.h"
 
-#include "common/text_parts.h"
 #include "controller/campaign/log_lines.h"
 #include "tools/search/fault_roles.h"
 
@@ -8,97 +7,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cctype>
-#include <map>
 
 namespace ordeal::search {
 namespace {
-
-/// "removes log-#" for "unlink log-#".
-std::string call_words(std::string_view name) {
-  static const std::map<std::string_view, std::string_view> verbs = {{"write", "writes"},
-                                                                     {"sync", "syncs"},
-                                                                     {"resize", "resizes"},
-                                                                     {"read", "reads"},
-                                                                     {"create", "creates"},
-                                                                     {"unlink", "removes"},
-                                                                     {"rename", "renames a file to"},
-                                                                     {"mkdir", "creates the folder"}};
-  const std::string_view call = name.substr(0, name.find(' '));
-  const std::string_view file = name.substr(std::min(call.size() + 1, name.size()));
-  return fmt::format("{} {}", verbs.contains(call) ? verbs.at(call) : call,
-                     file == "."    ? "its data folder"
-                     : file.empty() ? "a file"
-                                    : file);
-}
-
-std::string moment_words(const FaultEvent& event) {
-  if (!event.trigger) return "";
-  const FaultTrigger& trigger = *event.trigger;
-  if (!is_held_call(trigger.kind)) return " after its election";
-  const std::string when = fmt::format(" {} {} ", event.request.is(FaultKind::kDisk) ? "when" : "just before",
-                                       event.request.target == "all" ? "one" : "it");
-  if (trigger.kind == NodeEventKind::kNetCall)
-    return fmt::format("{}sends {}to {}", when, trigger.send.begins.empty() ? "" : trigger.send.begins + " ",
-                       trigger.send.peer);
-  const std::string& follows = trigger.point.follows;
-  return when + call_words(trigger.point.name()) +
-         (follows.empty() || follows == kFollowsItself ? ""
-          : follows == kFollowsStart                   ? " (after a start)"
-                                                       : fmt::format(" (after it {})", call_words(follows)));
-}
-
-std::string target_words(const FaultEvent& event, const Roles& roles) {
-  const FaultRequest& request = event.request;
-  std::string target = request.target;
-  if (event.trigger && target == kThatNode) {
-    const std::optional<Aim> aim = aim_of(event, roles);
-    if (aim && !aim->point.component.empty()) return aim->point.component;
-    target = event.trigger->node;
-  }
-  if (!request.role.empty()) return request.role;
-  if (target == kThatNode) return "that node";
-  if (target == "leader") return "the leader";
-  if (target == "all") return "all nodes";
-  return target == "follower" || target == "majority" || target == "minority" ? "a " + target : "a node";
-}
-
-std::string event_words(const FaultEvent& event, const Roles& roles) {
-  std::string words = words_of(event.request);
-  if (const std::size_t at = words.find("{}"); at != std::string::npos)
-    words.replace(at, 2, target_words(event, roles));
-  return words + moment_words(event);
-}
-
-bool names_one_node(const FaultEvent& event) {
-  return !event.trigger && parse_node_name(event.request.target) != kNoNode;
-}
-
-/// Each with the words that join it to the one before. The same fault at one node after another is one step.
-std::vector<std::string> step_words(const Events& events, const Roles& roles) {
-  std::vector<std::string> steps;
-  std::string single;  // The target of the step before, if that was one fault.
-  for (std::size_t i = 0, end = 1; i < events.size(); i = end++) {
-    const auto continues = [&](const FaultEvent& last, const FaultEvent& next) {
-      return names_one_node(last) && names_one_node(next) && next.round > last.round &&
-             next.request.target > last.request.target && label_of(next.request) == label_of(last.request);
-    };
-    while (end < events.size() && continues(events[end - 1], events[end])) ++end;
-    FaultEvent event = events[i];
-    if (end == i + 1 && names_one_node(event) && event.request.target == single)
-      event.request.target = kThatNode;
-    single = end == i + 1 ? events[i].request.target : "";
-    const bool overlaps =
-        i > 0 && event.round == events[i - 1].round && !event.trigger && event.at < end_of(events[i - 1]);
-    const std::string words = event_words(event, roles);
-    steps.push_back(
-        (i == 0     ? ""
-         : overlaps ? ", and meanwhile "
-                    : ", and then ") +
-        (end == i + 1 ? words : replace_all(words, "a node", fmt::format("{} nodes in turn", end - i))));
-  }
-  return steps;
-}
 
 std::string wide_fault(const FaultRequest& request) {
   return request.fault + (request.target == "all" ? " all" : "");
@@ -118,9 +29,17 @@ std::string wide_words(const std::string& line) {
 
 }  // namespace
 
-std::string Failure::crash_words() const {
-  if (symptom->kind != Symptom::Kind::kCrash && symptom->kind != Symptom::Kind::kStop) return "";
-  return symptom->words.empty() ? "without a message" : campaign::line_shape(symptom->words);
+std::string shape_of_words(const Symptom& crash) {
+  return crash.words.empty() ? "without a message" : campaign::line_shape(crash.words);
+}
+
+bool are_like_crashes(const Symptom& one, const Symptom& other) {
+  return one.stack && other.stack ? one.stack->is_like(*other.stack)
+                                  : shape_of_words(one) == shape_of_words(other);
+}
+
+FailureId Failure::id() const {
+  return {record->job.number, static_cast<std::uint32_t>(symptom - record->symptoms.data())};
 }
 
 std::vector<Played> Failure::earlier() const {
@@ -148,10 +67,7 @@ std::vector<std::size_t> Failure::suspects() const {
 
 Cause::Cause(Events all, const Failure& failure)
     : events(std::move(all)),
-      kind(failure.symptom->kind),
-      symptom(failure.symptom->name),
-      last_words(failure.symptom->words),
-      crash_words(failure.crash_words()),
+      symptom(*failure.symptom),
       workload(failure.record->job.base.workload.name),
       roles(failure.record->roles) {
   for (const FaultEvent& event : events) {
@@ -164,7 +80,7 @@ Cause::Cause(Events all, const Failure& failure)
     faults.insert(label_of(event.request) + (event.request.target == "all" ? " all" : ""));
     effects.merge(effects_of(event.request));
   }
-  if (!crash_words.empty()) component = component_of(failure.symptom->node, roles);
+  if (is_crash()) component = component_of(failure.symptom->node, roles);
 }
 
 std::set<std::string> families_of(const Cause& cause) {
@@ -176,38 +92,22 @@ std::set<std::string> families_of(const Cause& cause) {
 }
 
 std::string Cause::name() const {
-  if (!crash_words.empty()) return "crash: " + crash_words;
+  if (is_crash()) return symptom.stack ? symptom.label() : "crash: " + shape_of_words(symptom);
   std::set<std::string> steps;
   for (const FaultEvent& event : events) steps.insert(step_of(event));
   if (aim) steps = {fmt::format("{} at {}", step_of(request_of(aim->action)), aim->point.name())};
   if (steps.empty()) steps = {"no fault"};
-  return fmt::format("{} in {} after {}", symptom, workload, fmt::join(steps, " and "));
+  return fmt::format("{} in {} after {}", symptom.name, workload, fmt::join(steps, " and "));
 }
 
 std::string Cause::wide_name() const {
-  if (!crash_words.empty()) return "crash: " + wide_words(last_words);
-  const std::string prefix = kind == Symptom::Kind::kOutage ? "outage: " : "";
+  if (is_crash()) return symptom.stack ? symptom.label() : "crash: " + wide_words(symptom.words);
+  const std::string prefix = symptom.kind == Symptom::Kind::kOutage ? "outage: " : "";
   if (aim)
     return fmt::format("{}{} at {}", prefix, wide_fault(request_of(aim->action)), aim->point.call.name());
   std::set<std::string> kinds;
   for (const FaultEvent& event : events) kinds.insert(wide_fault(event.request));
   return prefix + (kinds.empty() ? "no fault" : fmt::format("{}", fmt::join(kinds, " and ")));
-}
-
-std::string Cause::sentence(bool is_proven) const {
-  constexpr std::size_t kToldMax = 4;
-  const std::vector<std::string> steps = step_words(events, roles);
-  std::string text = events.empty() ? "the load alone" : fmt::format("{}", fmt::join(steps, ""));
-  if (steps.size() > kToldMax) text = fmt::format("a sequence of {} faults", events.size());
-  text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
-  const std::string result = kind == Symptom::Kind::kOutage ? "outage" : symptom;
-  const bool is_plural = result.ends_with('s') && !result.ends_with("ss");
-  const char* article = is_plural || result.ends_with(" work") ? ""
-                        : result.find_first_of("aeiou") == 0   ? "an "
-                                                               : "a ";
-  return fmt::format("{}{} {} {}{}{}.", text, steps.size() > 1 && steps.size() <= kToldMax ? "," : "",
-                     is_proven ? "leads to" : "may lead to", article, result,
-                     crash_words.empty() || component.empty() ? "" : " of " + component);
 }
 
 }  // namespace ordeal::search

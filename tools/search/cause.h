@@ -1,5 +1,5 @@
 #pragma once
-// Which faults of a run may have caused a symptom, and how a cause is named and told. Pure.
+// Which faults of a run may have caused a symptom, and how a cause is named. Pure.
 
 #include "tools/search/record.h"
 
@@ -10,13 +10,24 @@
 
 namespace ordeal::search {
 
+/// The last words of a node that has exited, without their numbers and folders.
+[[nodiscard]] std::string shape_of_words(const Symptom& crash);
+/// By their stacks, or else by their last words.
+[[nodiscard]] bool are_like_crashes(const Symptom& one, const Symptom& other);
+
+struct FailureId {
+  std::uint64_t run = 0;
+  std::uint32_t symptom = 0;
+
+  friend auto operator<=>(const FailureId&, const FailureId&) = default;
+};
+
 /// One symptom of one run. Both must outlive it.
 struct Failure {
   const Record* record = nullptr;
   const Symptom* symptom = nullptr;
 
-  /// The shape of a crashed node's last words. Empty: it is no crash.
-  [[nodiscard]] std::string crash_words() const;
+  [[nodiscard]] FailureId id() const;
   /// The trials that had begun by then, each with only the faults that had.
   [[nodiscard]] std::vector<Played> earlier() const;
   /// Places in `earlier`, the likeliest cause first. Wrong data can lie unread for long, so that is the trial
@@ -28,18 +39,14 @@ struct Cause {
   Cause() = default;
   Cause(Events faults, const Failure& failure);
 
-  /// For `search.known`: "partition isolate-one of leader: stale read", "crash: ...".
-  [[nodiscard]] std::string name() const;
-  /// The name that version 1 gave it: "partition and pause", "kill at rename snap/#".
+  /// Programs know a problem by this name: "partition and pause", "kill at rename snap/#", "crash in ...".
   [[nodiscard]] std::string wide_name() const;
-  /// "Killing a node just before it renames a file to snap/# leads to a lost write."
-  [[nodiscard]] std::string sentence(bool is_proven) const;
+  /// Stands in if another problem has that name: "stale read in register after pause of leader".
+  [[nodiscard]] std::string name() const;
+  [[nodiscard]] bool is_crash() const { return symptom.kind == Symptom::Kind::kCrash; }
 
   Events events;
-  Symptom::Kind kind = Symptom::Kind::kAnswer;
-  std::string symptom;
-  std::string last_words;   ///< as the node wrote them
-  std::string crash_words;  ///< their shape
+  Symptom symptom;
   std::string workload;
   std::string component;  ///< that crashed, or else of the last fault
   Roles roles;

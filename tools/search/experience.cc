@@ -84,6 +84,15 @@ void Experience::add(const Record& record) {
   for (const Played& played : record.played) add_played(record, played);
 }
 
+void Experience::inherit(const std::deque<Record>& earlier) {
+  for (const Record& record : earlier) add(record);
+  // Today's build has passed nothing yet.
+  scenes_.clear();
+  effects_.clear();
+  passes_.clear();
+  efforts_ = {};
+}
+
 void Experience::add_played(const Record& record, const Played& played) {
   const Trial& trial = record.trial_of(played);
   const std::string& workload = record.job.base.workload.name;

@@ -6,6 +6,7 @@
 #include "tools/search/record.h"
 
 #include <array>
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -43,6 +44,9 @@ class Experience {
   };
 
   void add(const Record& record);
+  /// Learns from an earlier search how fast the system is, and which faults were tried. Requires: it is
+  /// empty.
+  void inherit(const std::deque<Record>& earlier);
 
   [[nodiscard]] Timing timing() const;
   /// How long a run waits for the cluster to recover, so that a slow system is not accused.
@@ -79,7 +83,7 @@ class Experience {
   std::map<std::string, std::uint32_t> passes_;                             ///< by workload and signature
   std::set<std::uint64_t> usual_;
   Coverage coverage_;
-  std::array<Effort, 7> efforts_ = {};
+  std::array<Effort, kMethods> efforts_ = {};
 };
 
 }  // namespace ordeal::search

@@ -147,4 +147,13 @@ std::string words_of(const FaultRequest& request) {
   return request.to.empty() ? words : words + " from " + far_end;
 }
 
+std::string noun_of(const FaultRequest& request) {
+  const std::string_view effect = role_of(request).effect;
+  if (effect == kLostReply) return "reply loss";
+  if (effect == kLateMessage) return kLateMessage;
+  if (request.is(FaultKind::kPower)) return "power loss";
+  if (request.is(FaultKind::kPackets)) return "packet fault";
+  return part_of(request) == Part::kCondition ? request.fault + " fault" : request.fault;
+}
+
 }  // namespace ordeal::search

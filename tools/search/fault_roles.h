@@ -28,4 +28,7 @@ enum class Part : std::uint8_t {
 /// "killing {}", "moving the clock of {} back": a format for the target.
 [[nodiscard]] std::string words_of(const FaultRequest& request);
 
+/// "kill", "clock fault".
+[[nodiscard]] std::string noun_of(const FaultRequest& request);
+
 }  // namespace ordeal::search

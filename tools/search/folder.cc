@@ -2,7 +2,9 @@
 
 #include "controller/campaign/plan_file.h"
 #include "controller/plan/expectations.h"
+#include "controller/store/document.h"
 #include "controller/store/store.h"
+#include "os/clocks.h"
 #include "os/files.h"
 #include "os/private_folder.h"
 
@@ -12,6 +14,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <map>
 #include <set>
 
 namespace ordeal::search {
@@ -21,6 +24,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* kRecords = "runs";
 constexpr const char* kProblems = "problems";
+constexpr const char* kLegacy = "earlier";
+constexpr const char* kNumbers = "numbers.json";
 /// Of the runs that proved nothing, so that their cause can be looked up.
 constexpr int kUnprovenKept = 5;
 /// Far above any that a search writes. To parse one takes about fifty times its size.
@@ -61,9 +66,9 @@ Result<Folder> Folder::open(const fs::path& path, std::optional<std::string> sys
   return Folder(path, std::move(system), std::make_shared<env::Secrets>(secrets), std::move(lock));
 }
 
-fs::path Folder::plan_of(std::size_t problem, std::size_t route) const {
+fs::path Folder::plan_of(const Problem& problem, std::size_t route) const {
   return path_ / kProblems /
-         fmt::format("{}{}.yaml", problem + 1, route == 0 ? "" : fmt::format("-{}", route + 1));
+         fmt::format("{}{}.yaml", problem.number, route == 0 ? "" : fmt::format("-{}", route + 1));
 }
 
 Status Folder::write_record(const Record& record) const {
@@ -90,9 +95,9 @@ Result<Record> Folder::read_record(std::uint64_t number) const {
   return read_file(path_ / kRecords / fmt::format("{:06}.json", number));
 }
 
-Result<std::vector<Record>> Folder::read_records() const {
+Result<std::vector<Record>> Folder::read_files(const fs::path& folder) const {
   std::vector<Record> records;
-  for (const fs::path& file : os::list_folder(path_ / kRecords)) {
+  for (const fs::path& file : os::list_folder(folder)) {
     if (file.extension() != ".json") continue;
     Result<Record> record = read_file(file);
     if (!record.ok())
@@ -100,8 +105,63 @@ Result<std::vector<Record>> Folder::read_records() const {
                                           file.string(), record.error().message));
     records.push_back(*std::move(record));
   }
-  std::ranges::stable_sort(records, {}, &Record::ended);
   return records;
+}
+
+Result<std::vector<Record>> Folder::read_records() const {
+  Result<std::vector<Record>> records = read_files(path_ / kRecords);
+  if (records.ok()) std::ranges::stable_sort(*records, {}, &Record::ended);
+  return records;
+}
+
+Status Folder::load(Planner& planner) const {
+  Result<std::vector<Record>> legacy = read_files(path_ / kLegacy);
+  Result<std::vector<Record>> records = legacy.ok() ? read_records() : legacy.error();
+  if (!records.ok()) return records.error();
+  // Ignored: earlier releases have no such file, and the problems then get their numbers now.
+  const Result<std::string> text = os::read_file(path_ / kNumbers, kRecordBytesMax);
+  const Result<Numbers> numbers =
+      text.ok() ? report::parse_document_as<Numbers>(*text, kNumbers) : text.error();
+  planner.inherit(numbers.ok() ? *numbers : Numbers(), *std::move(legacy));
+  planner.add(*std::move(records));
+  return {};
+}
+
+std::vector<Folder> Folder::versions() const {
+  // A copy of the store has lost the times of its files.
+  std::multimap<WallTime, fs::path, std::greater<>> by_end;
+  for (const fs::path& version : os::list_folder(path_.parent_path())) {
+    const std::vector<fs::path> files = os::list_folder(version / kRecords);
+    const auto last = std::ranges::find_last(files, ".json", &fs::path::extension);
+    if (last.empty()) continue;
+    // Loading it tells the user of a damaged record.
+    const Result<Record> record = read_file(last.front());
+    by_end.emplace(record.ok() ? record->ended : os::now().wall, version);
+  }
+  std::vector<Folder> folders;
+  for (const auto& [end, path] : by_end) folders.push_back(other(path));
+  return folders;
+}
+
+Result<Folder> Folder::begin_anew(const std::vector<Record>& legacy) && {
+  std::error_code error;
+  if (!os::list_folder(path_ / kRecords).empty()) {
+    int number = 1;
+    while (fs::exists(fmt::format("{}-{}", path_.string(), number), error)) ++number;
+    fs::rename(path_, fmt::format("{}-{}", path_.string(), number), error);
+  } else {
+    fs::remove_all(path_ / kLegacy, error);
+    if (!error) fs::remove(path_ / kNumbers, error);
+  }
+  if (error) return os::path_error("replace", path_, error.value());
+  lock_ = os::Fd();
+  Result<Folder> fresh = open(path_, system_, *secrets_);
+  Status status = fresh.ok() ? report::make_store_folder(path_ / kLegacy) : fresh.error();
+  for (std::size_t i = 0; i < legacy.size() && status.ok(); ++i)
+    status = campaign::write_settings(path_ / kLegacy / fmt::format("{:06}.json", i + 1),
+                                      print_record(legacy[i]), *secrets_, os::Durable::kNo);
+  if (!status.ok()) return status.error();
+  return fresh;
 }
 
 std::vector<Job> Folder::read_earlier_problems() const {
@@ -117,13 +177,13 @@ std::vector<Job> Folder::read_earlier_problems() const {
   return jobs;
 }
 
-Status Folder::write_problems(const std::vector<Problem>& problems) const {
+Status Folder::write_problems(const Planner& planner) const {
   std::set<fs::path> written;
-  for (std::size_t i = 0; i < problems.size(); ++i) {
-    for (std::size_t route = 0; route < problems[i].routes.size(); ++route) {
+  for (const Problem& problem : planner.problems()) {
+    for (std::size_t route = 0; route < problem.routes.size(); ++route) {
       Record record;
-      record.job = problems[i].routes[route].shrunk.job;
-      fs::path file = plan_of(i, route);
+      record.job = problem.routes[route].shrunk.job;
+      fs::path file = plan_of(problem, route);
       Plan plan = record.job.plan();
       plan.name = "problem-" + file.stem().string();
       // One whole pass is enough to prove something.
@@ -142,7 +202,8 @@ Status Folder::write_problems(const std::vector<Problem>& problems) const {
     const bool is_ours = file.stem().string().find_first_not_of("0123456789-") == std::string::npos;
     if (std::error_code ignored; is_ours && !written.contains(file)) fs::remove(file, ignored);
   }
-  return {};
+  return os::replace_file(path_ / kNumbers, report::print_document(JsonFields::write(planner.numbers())),
+                          os::Durable::kNo);
 }
 
 void Folder::copy_run(const Folder& from, const std::string& run, const Record& record) const {

@@ -4,8 +4,7 @@
 
 #include "controller/systems/secrets.h"
 #include "os/fd.h"
-#include "tools/search/doubts.h"
-#include "tools/search/problems.h"
+#include "tools/search/planner.h"
 
 #include <deque>
 #include <filesystem>
@@ -31,7 +30,7 @@ class Folder {
   [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   /// The store of its runs.
   [[nodiscard]] std::filesystem::path kept() const { return path_ / "kept"; }
-  [[nodiscard]] std::filesystem::path plan_of(std::size_t problem, std::size_t route) const;
+  [[nodiscard]] std::filesystem::path plan_of(const Problem& problem, std::size_t route) const;
 
   [[nodiscard]] Status write_record(const Record& record) const;
   [[nodiscard]] Result<Record> read_record(std::uint64_t number) const;
@@ -39,8 +38,15 @@ class Folder {
   [[nodiscard]] Result<std::vector<Record>> read_records() const;
   /// The shrunk plans of this system's other versions, and those that version 1 of the search has left here.
   [[nodiscard]] std::vector<Job> read_earlier_problems() const;
-  /// Writes a plan and a record for each route.
-  [[nodiscard]] Status write_problems(const std::vector<Problem>& problems) const;
+  /// Writes a plan and a record for each route, and the numbers.
+  [[nodiscard]] Status write_problems(const Planner& planner) const;
+  /// Gives the planner all that the folder has. Errors as of read_records.
+  [[nodiscard]] Status load(Planner& planner) const;
+
+  /// This system's searches that have runs, the latest first. This one may be among them.
+  [[nodiscard]] std::vector<Folder> versions() const;
+  /// Renames the folder, unless it is unused, and opens an empty one with `legacy` in its place.
+  [[nodiscard]] Result<Folder> begin_anew(const std::vector<Record>& legacy) &&;
 
   /// Copies the run of a record of `from`, unless it is here. `record.run` is its name here.
   void copy_run(const Folder& from, const std::string& run, const Record& record) const;
@@ -60,6 +66,7 @@ class Folder {
         lock_(std::move(lock)) {}
 
   [[nodiscard]] Result<Record> read_file(const std::filesystem::path& file) const;
+  [[nodiscard]] Result<std::vector<Record>> read_files(const std::filesystem::path& folder) const;
 
   std::filesystem::path path_;
   std::optional<std::string> system_;

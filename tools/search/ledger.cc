@@ -14,9 +14,7 @@ std::filesystem::path Ledger::page() const {
 }
 
 Status Ledger::open() {
-  Result<std::vector<Record>> records = folder_.read_records();
-  if (!records.ok()) return records.error();
-  planner_.add(*std::move(records));
+  if (Status loaded = folder_.load(planner_); !loaded.ok()) return loaded;
   folder_.remove_unrecorded(planner_.records());
   if (!planner_.records().empty()) note_("continuing: " + summarise(planner_).text());
   Status status = publish();
@@ -53,17 +51,30 @@ Status Ledger::import(std::vector<Record> records, const Folder* from) {
   return publish();
 }
 
-Status Ledger::publish() {
-  const std::uint64_t known_before = std::exchange(summary_, summarise(planner_)).problems;
-  const std::vector<Problem>& problems = planner_.problems();
-  for (std::size_t i = 0; i < problems.size(); ++i) {
-    // It is told when it is first seen, and again when its sentence is final.
-    const Route& route = problems[i].main();
-    if ((i >= known_before || !route.shrunk.next) && told_.insert(route.sentence()).second)
-      note_(fmt::format("problem {}: {}", i + 1, route.sentence()));
+void Ledger::tell_news() {
+  const auto tell = [&](const std::string& line) {
+    if (told_.insert(line).second) note_(line);
+  };
+  for (const Recheck& recheck : planner_.rechecks()) {
+    if (recheck.wishes.empty())
+      tell(fmt::format("problem {} is {}", recheck.number(), to_text(recheck.result)));
   }
-  folder_.prune(planner_.records(), problems, planner_.doubts(), bytes_max_);
-  if (Status written = folder_.write_problems(problems); !written.ok()) return written;
+  for (const Problem& problem : planner_.problems()) {
+    // It is told when it is first seen, and again when it is confirmed.
+    if (numbers_told_.insert(problem.number).second || problem.is_confirmed())
+      tell(fmt::format("problem {}: {}", problem.number, problem.main().title()));
+    for (const std::uint32_t former : problem.former_numbers) {
+      if (numbers_told_.erase(former) > 0)
+        tell(fmt::format("problem {} is part of problem {}", former, problem.number));
+    }
+  }
+}
+
+Status Ledger::publish() {
+  summary_ = summarise(planner_);
+  tell_news();
+  folder_.prune(planner_.records(), planner_.problems(), planner_.doubts(), bytes_max_);
+  if (Status written = folder_.write_problems(planner_); !written.ok()) return written;
   return os::replace_file(page(), render_search_page(heading_, planner_, folder_), os::Durable::kNo);
 }
 
@@ -80,20 +91,22 @@ Outcome Ledger::outcome() const {
     outcome.unclear.push_back(is_kept ? fmt::format("{} (see {})", doubt.text(), run.string())
                                       : doubt.text());
   }
+  for (const Recheck& recheck : planner_.rechecks())
+    outcome.rechecked.push_back({recheck.number(), recheck.result, recheck.plan->origin->title, recheck.why,
+                                 recheck.plan->origin->was_confirmed});
   for (const Problem& problem : planner_.problems()) {
-    std::vector<Found> routes;
+    std::vector<Found>& routes = outcome.problems.emplace_back(problem.number).routes;
     for (const Route& route : problem.routes) {
       const Failure& example = route.shrunk.example;
       std::vector<std::string> lines;
       for (const auto& [node, text] : route.telling_lines(planner_.experience()))
         lines.push_back(fmt::format("log of {}: {}", example.record->name_of(node), text));
-      routes.push_back({route.cause.name(), route.cause.wide_name(), route.sentence(), example.symptom->says,
-                        std::move(lines), route.repeat_text(),
-                        replay_command(folder_, outcome.problems.size(), routes.size(), heading_.flags),
+      routes.push_back({route.cause.name(), route.cause.wide_name(), route.title(), steps_of(route.cause),
+                        route.known_entries(), example.symptom->says, std::move(lines), route.repeat_text(),
+                        replay_command(folder_.plan_of(problem, routes.size()), heading_.flags),
                         route.shrunk.repeats, route.shrunk.is_confirmed(), route.known,
                         route.shrunk.has_repeated});
     }
-    outcome.problems.push_back(std::move(routes));
   }
   return outcome;
 }

@@ -18,6 +18,8 @@ struct Found {
   std::string name;
   std::string wide_name;
   std::string sentence;
+  std::vector<std::string> steps;
+  std::vector<std::string> known_entries;
   std::string says;  ///< the headline of one of its runs
   std::vector<std::string> log_lines;
   std::string repeat_text;
@@ -28,13 +30,27 @@ struct Found {
   bool has_repeated = false;
 };
 
+struct FoundProblem {
+  std::uint32_t number = 0;
+  std::vector<Found> routes = {};
+};
+
+struct Rechecked {
+  std::uint32_t number = 0;
+  Recheck::Result result = Recheck::Result::kUndecided;
+  std::string title;
+  std::string why;
+  bool was_confirmed = false;
+};
+
 struct Outcome {
   Heading heading;
   Summary summary;
-  std::vector<std::vector<Found>> problems;  ///< the routes of each
+  std::vector<FoundProblem> problems;  ///< the confirmed ones first
   std::filesystem::path page;
   Status status = {};                     ///< an error ended the search early
   std::vector<std::string> unclear = {};  ///< trials, each with its reason
+  std::vector<Rechecked> rechecked = {};
 };
 
 class Ledger {
@@ -64,6 +80,7 @@ class Ledger {
 
  private:
   [[nodiscard]] Status publish();
+  void tell_news();
   [[nodiscard]] std::filesystem::path page() const;
 
   const Heading heading_;
@@ -73,6 +90,7 @@ class Ledger {
   const Note note_;
   Summary summary_;
   std::set<std::string> told_;
+  std::set<std::uint32_t> numbers_told_;
 };
 
 }  // namespace ordeal::search

@@ -11,7 +11,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
+#include <ranges>
 
 namespace ordeal::search {
 namespace {
@@ -32,66 +34,122 @@ std::string run_links(const Folder& folder, const Record& record) {
   return links.empty() ? "" : fmt::format("{}", fmt::join(links, ", "));
 }
 
-std::string route_html(const Planner& planner, const Folder& folder, const Route& route,
-                       const std::string& command) {
+/// What the logs and the file calls of its example show.
+Html clues_html(const Planner& planner, const Route& route) {
   const Failure& example = route.shrunk.example;
-  std::string html = fmt::format(
-      R"(<p class="says">{}</p><p>{}</p><p>Status: {}. The search met it {} in the workload {}, as: {}.{}</p><pre>{}</pre>)",
-      escape_html(route.sentence()), escape_html(example.symptom->says), route.repeat_text(),
-      plural(route.failures, "time"), escape_html(route.cause.workload),
-      escape_html(fmt::format("{}", fmt::join(route.symptoms, "; "))),
-      route.known ? " system.yaml lists it as known." : "", escape_html(command));
+  Html html;
   std::string lines;
   for (const auto& [node, text] : route.telling_lines(planner.experience()))
     lines += fmt::format("{}: {}\n", example.record->name_of(node), text);
-  if (!lines.empty())
-    html += fmt::format("<p>Log lines that no passing run has:</p><pre>{}</pre>", escape_html(lines));
+  if (!lines.empty()) html += markup("<p>Log lines that no passing run has:</p><pre>{}</pre>", lines);
   const std::vector<Played> earlier = example.earlier();
-  for (const Injected& fault :
-       route.cause.aim && !earlier.empty() ? earlier.back().faults : std::vector<Injected>()) {
-    if (fault.before.empty()) continue;
-    html += fmt::format("<p>The node's last file calls:</p><pre>{}\n{} (held)</pre>",
-                        escape_html(fmt::format("{}", fmt::join(fault.before, "\n"))),
-                        escape_html(example.record->trial_of(earlier.back())
-                                        .events[fault.event]
-                                        .trigger.value_or(FaultTrigger())
-                                        .point.name()));
-  }
-  const std::string links = run_links(folder, *example.record);
-  html += fmt::format(R"(<p>{}</p><p class="caption">To accept it, add to <code>search.known</code>:)",
-                      links.empty() ? "Its run was not kept." : "One such run: " + links + ".");
-  for (Cause cause = route.cause; const std::string& symptom : route.symptoms) {
-    cause.symptom = symptom;
-    html += fmt::format("<br><code>- {}</code>", escape_html(quoted_yaml(cause.name())));
-  }
-  return html + "</p>";
-}
-
-std::string problem_html(const Planner& planner, const Folder& folder, std::size_t number,
-                         const std::string& flags) {
-  const std::vector<Route>& routes = planner.problems()[number].routes;
-  std::string html;
-  for (std::size_t i = 0; i < routes.size(); ++i) {
-    if (i == 1)
-      html += "<h3>Other faults with the same result</h3><p>They may show the same bug, or another.</p>";
-    html += route_html(planner, folder, routes[i], replay_command(folder, number, i, flags));
+  if (!route.cause.aim || earlier.empty()) return html;
+  for (const Injected& fault : earlier.back().faults) {
+    const FaultEvent& event = example.record->trial_of(earlier.back()).events[fault.event];
+    if (fault.before.empty() || !event.trigger) continue;
+    html += markup("<p>The node's last file calls:</p><pre>{}\n{} (held)</pre>",
+                   fmt::to_string(fmt::join(fault.before, "\n")), event.trigger->point.name());
   }
   return html;
 }
 
-SectionContent problems_section(const Planner& planner) {
+Html example_html(const Folder& folder, const Failure& example) {
+  const std::string links = run_links(folder, *example.record);
+  if (links.empty()) return markup("<p>Its run was not kept.</p>");
+  std::set<std::string> others;
+  for (const Symptom& symptom : example.record->symptoms) {
+    if (symptom.kind != Symptom::Kind::kStop && symptom.name != example.symptom->name)
+      others.insert(symptom.name);
+  }
+  return markup("<p>One such run: {}.{}</p>", Html::trusted(links),
+                others.empty() ? ""
+                               : fmt::format(" Its report may begin with another symptom of that run: {}.",
+                                             fmt::join(others, ", ")));
+}
+
+Html route_html(const Planner& planner, const Folder& folder, const Route& route,
+                const std::string& command) {
+  Html steps;
+  for (const std::string& step : steps_of(route.cause)) steps += markup("<li>{}</li>", step);
+  Html html = markup(
+      R"(<p class="says">{}</p>{}<p>{}</p><p>Status: {}. The search met it {} in the workload {}, as: {}.{}</p>)"
+      "<p>To repeat it, run this in the folder of this page:</p><pre>{}</pre>",
+      route.title(), steps.empty() ? steps : markup("<ol>{}</ol>", steps), route.shrunk.example.symptom->says,
+      route.repeat_text(), plural(route.failures, "time"), route.cause.workload,
+      fmt::to_string(fmt::join(route.symptoms | std::views::keys, "; ")),
+      route.known ? " system.yaml lists it as known." : "", command);
+  html += clues_html(planner, route) + example_html(folder, route.shrunk.example);
+  if (route.known) return html;
+  Html entries;
+  for (const std::string& entry : route.known_entries()) entries += markup("<br><code>{}</code>", entry);
+  return html + markup(R"(<p class="caption">To accept it, add to <code>known</code> in system.yaml:{}</p>)",
+                       entries);
+}
+
+Html problem_html(const Planner& planner, const Folder& folder, const Problem& problem,
+                  const std::string& flags) {
+  Html html;
+  Html others;
+  for (std::size_t i = 0; i < problem.routes.size(); ++i) {
+    // The folder may be copied anywhere.
+    const fs::path plan = folder.plan_of(problem, i).lexically_relative(folder.path());
+    (i == 0 ? html : others) += route_html(planner, folder, problem.routes[i], replay_command(plan, flags));
+  }
+  if (!others.empty())
+    html += markup(
+        "<details><summary>{} with the same cause, as far as the search can tell</summary>{}</details>",
+        plural(problem.routes.size() - 1, "further plan"), others);
+  if (problem.former_numbers.empty()) return html;
+  return html + markup(R"(<p class="caption">It includes what was first listed as problem {}.</p>)",
+                       fmt::to_string(fmt::join(problem.former_numbers, ", ")));
+}
+
+Html tag_html(std::string_view colour, std::string_view word, const std::string& note) {
+  return markup(R"(<span class="tag {}">{}</span> <small>{}</small>)", colour, word, note);
+}
+
+SectionContent confirmed_section(const Planner& planner) {
   std::vector<report::Cells> rows;
-  for (const Problem& problem : planner.problems()) {
+  for (const Problem& problem : planner.problems() | std::views::filter(&Problem::is_confirmed)) {
     const Route& route = problem.main();
     rows.push_back(
-        {markup(R"(<a href="#problem-{0}">Problem {0}</a>)", rows.size() + 1), route.sentence(),
-         markup(R"(<span class="tag {}">{}</span> <small>{}</small>)", route.known ? "unknown" : "invalid",
-                route.known ? "known" : "new", route.repeat_text()),
-         std::to_string(problem.routes.size())});
+        {markup(R"(<a href="#problem-{0}">Problem {0}</a>)", problem.number), route.title(),
+         tag_html(route.known ? "unknown" : "invalid", route.known ? "known" : "new", route.repeat_text())});
   }
   if (rows.empty()) return {};
-  return {plural(rows.size(), "problem"),
-          report::cards_table("", {"Problem", "What happens", "Status", "Plans"}, rows, "problem")};
+  return {plural(rows.size(), "confirmed problem"),
+          report::cards_table("", {"Problem", "What happens", "Status"}, rows, "problem")};
+}
+
+SectionContent unconfirmed_section(const Heading& heading, const Planner& planner, const Folder& folder) {
+  Html html;
+  std::size_t count = 0;
+  for (const Problem& problem : planner.problems()) {
+    if (problem.is_confirmed()) continue;
+    ++count;
+    html += markup(
+        R"(<section id="problem-{0}"><details><summary>Problem {0}{1}: {2}</summary>{3}</details></section>)",
+        problem.number, problem.main().known ? " (known)" : "", problem.main().title(),
+        problem_html(planner, folder, problem, heading.flags));
+  }
+  if (count == 0) return {};
+  return {"Not confirmed",
+          markup("<p>Each is a real failure of a run, but its cause is not certain yet.</p>"
+                 "<details{}><summary>{}</summary>{}</details>",
+                 count == planner.problems().size() ? " open" : "", plural(count, "failure"), html)};
+}
+
+SectionContent rechecks_section(const Planner& planner) {
+  constexpr std::array<std::string_view, 3> kColours = {"valid", "unknown", "invalid"};
+  std::vector<report::Cells> rows;
+  for (const Recheck& recheck : planner.rechecks()) {
+    rows.push_back({std::to_string(recheck.number()), recheck.plan->origin->title,
+                    tag_html(kColours.at(static_cast<std::size_t>(recheck.result)), to_text(recheck.result),
+                             recheck.why)});
+  }
+  if (rows.empty()) return {};
+  return {"Problems of the earlier search",
+          report::cards_table("", {"Problem", "What happened", "Now"}, rows, "recheck")};
 }
 
 /// As the verdict of a report, with the first problem that is not known as its headline.
@@ -100,12 +158,18 @@ Html search_verdict_html(const Planner& planner) {
   const std::vector<Problem>& problems = planner.problems();
   const auto first = std::ranges::find_if(problems, [](const Problem& each) { return !each.main().known; });
   const std::string conclusion = summary.conclusion();
+  const auto sure = static_cast<std::uint64_t>(std::ranges::count_if(
+      problems, [](const Problem& each) { return each.is_confirmed() && !each.main().known; }));
   if (first != problems.end())
     return report::verdict_banner(
-        "invalid", "✗", plural(summary.problems - summary.known, "problem"),
-        markup(R"(<p class="says">{}</p><p class="why">{}</p>)", first->main().sentence(), conclusion));
+        "invalid", "✗",
+        sure > 0 ? plural(sure, "confirmed problem")
+                 : plural(summary.problems - summary.known, "unconfirmed failure"),
+        markup(R"(<p class="says">{}</p><p class="why">{}</p>)", first->main().title(), conclusion));
   const Html says = markup(R"(<p class="says">{}</p>)", conclusion);
-  if (!summary.shortfall().empty()) return report::verdict_banner("vacuous", "∅", "Too little tested", says);
+  if (!summary.shortfall().empty())
+    return report::verdict_banner("vacuous", "∅",
+                                  summary.rechecked.empty() ? "Too little tested" : "Undecided", says);
   return report::verdict_banner("valid", "✓", problems.empty() ? "No problem" : "Nothing new", says);
 }
 
@@ -125,7 +189,7 @@ std::string stops_html(const Planner& planner) {
   for (const Record& record : planner.records()) {
     for (const Symptom& symptom : record.symptoms) {
       if (symptom.kind != Symptom::Kind::kStop) continue;
-      auto& [count, latest] = stops[{symptom.name, Failure{&record, &symptom}.crash_words()}];
+      auto& [count, latest] = stops[{symptom.name, shape_of_words(symptom)}];
       ++count;
       latest = &symptom;
     }
@@ -148,7 +212,7 @@ std::string points_html(const Planner& planner) {
   std::map<std::string, Row> rows;
   std::set<Action> used;
   for (const auto& [point, entry] : planner.catalogue().entries()) {
-    if (!planner.is_in_shard(point)) continue;
+    if (!planner.is_in_shard(point) || entry.is_inherited) continue;
     Row& row = rows[point.name()];
     row.calls += entry.calls;
     for (const auto& [kind, tries] : entry.tries) {
@@ -235,21 +299,22 @@ std::string unproven_html(const Planner& planner, const Folder& folder) {
 
 }  // namespace
 
-std::string replay_command(const Folder& folder, std::size_t problem, std::size_t route,
-                           const std::string& flags) {
-  return fmt::format("ordeal run --plan {}{}", shell_word(folder.plan_of(problem, route).string()), flags);
+std::string replay_command(const fs::path& plan, const std::string& flags) {
+  return fmt::format("ordeal run --plan {}{}", shell_word(plan.string()), flags);
 }
 
 std::string render_search_page(const Heading& heading, const Planner& planner, const Folder& folder) {
   report::Page page{"Search of " + heading.system, "Search of " + heading.system};
   page.summary = search_verdict_html(planner);
-  page.sections.push_back({"problems", "Problems", problems_section(planner)});
-  for (std::size_t i = 0; i < planner.problems().size(); ++i) {
-    const std::string name = fmt::format("Problem {}", i + 1);
-    page.sections.push_back({fmt::format("problem-{}", i + 1),
+  page.sections.push_back({"rechecked", "Rechecked", rechecks_section(planner)});
+  page.sections.push_back({"problems", "Problems", confirmed_section(planner)});
+  for (const Problem& problem : planner.problems() | std::views::filter(&Problem::is_confirmed)) {
+    const std::string name = fmt::format("Problem {}", problem.number);
+    page.sections.push_back({fmt::format("problem-{}", problem.number),
                              name,
-                             {name, Html::trusted(problem_html(planner, folder, i, heading.flags))}});
+                             {name, problem_html(planner, folder, problem, heading.flags)}});
   }
+  page.sections.push_back({"unconfirmed", "Not confirmed", unconfirmed_section(heading, planner, folder)});
   if (const std::string html = unsearched_html(heading, planner, folder); !html.empty())
     page.sections.push_back({"unchecked", "Not checked", {"Not checked", Html::trusted(html)}});
   if (const std::string html = stops_html(planner); !html.empty())

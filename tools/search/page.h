@@ -16,9 +16,7 @@ struct Heading {
   std::string flags;               ///< that choose its environment, each after a space
 };
 
-/// The command that runs the plan of a problem's route.
-[[nodiscard]] std::string replay_command(const Folder& folder, std::size_t problem, std::size_t route,
-                                         const std::string& flags);
+[[nodiscard]] std::string replay_command(const std::filesystem::path& plan, const std::string& flags);
 
 [[nodiscard]] std::string render_search_page(const Heading& heading, const Planner& planner,
                                              const Folder& folder);

@@ -4,13 +4,17 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace ordeal::search {
 namespace {
 
-/// Of the time of the new trials, in percent.
-constexpr std::array<std::pair<Method, int>, 4> kShares = {
-    {{Method::kAimed, 40}, {Method::kSequence, 20}, {Method::kFailover, 25}, {Method::kDense, 15}}};
+/// The weights by which the methods share the time of the new trials.
+constexpr std::array<std::pair<Method, int>, 5> kShares = {{{Method::kAimed, 50},
+                                                            {Method::kSequence, 15},
+                                                            {Method::kFailover, 20},
+                                                            {Method::kDense, 15},
+                                                            {Method::kLate, 20}}};
 constexpr Duration kQuietAfter = seconds(60);
 constexpr int kCandidates = 16;
 constexpr int kRefusalsMax = 30;
@@ -30,10 +34,50 @@ Duration time_for_first_problem(const Experience& experience) {
   return std::max(seconds(45), experience.overhead() * 8);
 }
 
-/// A list of mostly unrepeated problems tells little. New ones keep coming, so the aim is above a half.
-bool lags_in_repeating(const std::vector<Problem>& problems) {
-  const auto has_repeated = [](const Problem& problem) { return problem.main().shrunk.has_repeated; };
-  return std::ranges::count_if(problems, has_repeated) * 5 < std::ssize(problems) * 3;
+/// A list of mostly unconfirmed problems tells little. New ones keep coming, so the aim is above a half.
+bool lags_in_confirming(const std::vector<Problem>& problems) {
+  return std::ranges::count_if(problems, &Problem::is_confirmed) * 5 < std::ssize(problems) * 3;
+}
+
+/// Lower comes first. Only a confirmed problem is listed, and it explains later failures, so a plan that has
+/// failed again is finished before another is begun. One that keeps passing or takes many runs has to wait.
+std::size_t turn_of(const Route& route, const Problem& problem, const std::vector<Problem>& problems) {
+  const Shrunk& shrunk = route.shrunk;
+  const auto has_its_symptom = [&](const Problem& each) {
+    return each.main().shrunk.has_repeated && each.main().symptoms.contains(route.cause.symptom.label());
+  };
+  const auto alike = static_cast<std::size_t>(std::ranges::count_if(problems, has_its_symptom));
+  // What the search has met twice is likely to fail again, and so is a crash with a new stack.
+  const std::size_t doubts = (route.failures > 1 ? 0U : 1U) + (route.cause.symptom.stack ? 0U : 1U);
+  const std::size_t steps = shrunk.has_repeated
+                                ? shrunk.keys.size() / 2
+                                : shrunk.keys.size() * 3 + doubts + std::min<std::size_t>(alike, 3);
+  // Each run that shows an outage has to wait for its end.
+  const std::size_t slowness = route.cause.symptom.kind == Symptom::Kind::kOutage ? 4 : 0;
+  return steps + slowness + (route.known ? 999 : &route == &problem.main() ? 0 : 9);
+}
+
+/// As a plan to recheck.
+Record plan_of(const Route& route, const Problem& problem, const Evidence& evidence) {
+  Record plan;
+  plan.job = route.shrunk.job;
+  plan.origin = {problem.number, problem.main().title(), 0, 0, route.shrunk.is_confirmed()};
+  std::map<std::string, Symptom> symptoms = {{route.cause.symptom.label(), route.cause.symptom}};
+  for (const Route& each : problem.routes) {
+    if (&each == &route || each.shrunk.is_confirmed()) symptoms.insert_range(each.symptoms);
+  }
+  for (const Record* record : evidence.of(plan.job.key())) {
+    const auto same = std::ranges::find_if(record->symptoms, [&](const Symptom& each) {
+      return evidence.repeats({record, &each}, route.shrunk.example, /*loosely=*/true);
+    });
+    if (record->is_decided())
+      plan.origin->passes += std::max<std::uint32_t>(1, static_cast<std::uint32_t>(record->played.size()));
+    if (same == record->symptoms.end()) continue;
+    ++plan.origin->failures;
+    symptoms.try_emplace(same->label(), *same);
+  }
+  for (auto& [label, symptom] : symptoms) plan.symptoms.push_back(std::move(symptom));
+  return plan;
 }
 
 /// Swarm testing: a bug that one kind of fault shows at once cannot end the runs that lack this kind.
@@ -52,18 +96,20 @@ Repertoire draw_swarm(const Repertoire& all, bool restarts, Rng& rng) {
 class RunComposer {
  public:
   RunComposer(const Planner& planner, const Scope& scope, Job& job, const std::vector<Job>& running,
-              bool restarts, Rng& rng)
+              bool restarts, bool holds, Rng& rng)
       : planner_(planner),
         scope_(scope),
         experience_(planner.experience()),
         job_(job),
         rng_(rng),
-        watches_{
-            {Watch::kAlways, true}, {Watch::kSends, rng.chance(1, 4)}, {Watch::kReads, rng.chance(1, 4)}},
+        watches_{{Watch::kAlways, true},
+                 {Watch::kSends, rng.chance(1, 4) || holds},
+                 {Watch::kReads, rng.chance(1, 4)}},
         shuns_(rng.chance(2, 3)),
         roles_(roles_in_use(job.base)),
         timing_(experience_.timing()),
-        swarm_(draw_swarm(scope.repertoire.fitted(experience_), restarts, rng)),
+        swarm_(holds ? scope.repertoire.fitted(experience_)
+                     : draw_swarm(scope.repertoire.fitted(experience_), restarts, rng)),
         composer_(swarm_, timing_, rng),
         aimer_(planner.catalogue(), experience_, job, roles_, limits(), rng),
         coverage_(experience_.coverage()) {
@@ -99,6 +145,12 @@ class RunComposer {
     for (int refusals = 0; length_ < length && events_ < kEventsPerRunMax && refusals < kRefusalsMax;) {
       if (std::optional<Trial> trial = make(method); !trial || !add(*std::move(trial))) ++refusals;
     }
+  }
+
+  /// The next fault or snapshot may repair a replica before any read has met its damage.
+  void add_rotation() {
+    if (!job_.trials.empty() && roles_.empty())
+      add({composer_.rotation(job_.base.nodes, experience_.has_leader()), Method::kRotation});
   }
 
  private:
@@ -155,6 +207,9 @@ class RunComposer {
   [[nodiscard]] std::optional<Trial> make(Method method) {
     if (method == Method::kAimed) return aimer_.next();
     if (method == Method::kDense) return Trial{composer_.dense(), method};
+    if (method == Method::kLate)
+      return Trial{composer_.late_message(rng_.chance(1, 2) ? aimer_.wait_for_a_message() : Events()),
+                   method};
     Events events = method == Method::kSequence ? best_of(kCandidates, &Composer::sequence)
                                                 : best_of(kCandidates / 4, &Composer::failover);
     if (rng_.chance(4, 5)) aimer_.anchor(events);
@@ -186,6 +241,52 @@ bool Scope::allows(const Job& job) const {
   return check_plan(plan).ok() && (!can_run || can_run(plan));
 }
 
+bool Scope::can_replay(const Job& job) const {
+  const auto is_gone = [&](const FaultEvent& event) {
+    return fault_traits(event.request.fault).kind == FaultKind::kUnknown && !repertoire.has(event.request);
+  };
+  const auto has_workload = [&](const Plan& base) { return base.workload.name == job.base.workload.name; };
+  return std::ranges::any_of(bases, has_workload) && allows(job) &&
+         std::ranges::none_of(job.plan().fault_events, is_gone);
+}
+
+void Planner::inherit(Numbers numbers, std::vector<Record> legacy) {
+  numbers_ = std::move(numbers);
+  for (Record& record : legacy) {
+    if (record.origin) numbers_.inherit(record.origin->number);
+    (record.origin ? plans_ : earlier_).push_back(std::move(record));
+  }
+  catalogue_.inherit(earlier_);
+  experience_.inherit(earlier_);
+}
+
+std::vector<Record> Planner::legacy() const {
+  constexpr std::size_t kRunsMax = 300;
+  const Evidence evidence(records_, catalogue_, experience_);
+  std::vector<Record> all;
+  for (const Problem& problem : problems_) {
+    for (const Route& route : problem.routes) {
+      if (!route.shrunk.is_inherited && (&route == &problem.main() || route.shrunk.is_confirmed()))
+        all.push_back(plan_of(route, problem, evidence));
+    }
+  }
+  // What was fixed may come back, so it stays on the list, unless this search has a better plan for it.
+  const std::size_t own = all.size();
+  for (const Record& plan : plans_) {
+    const auto is_better = [&](const Record& each) { return each.origin->number == plan.origin->number; };
+    if (plan.origin->was_confirmed || std::ranges::none_of(all | std::views::take(own), is_better))
+      all.push_back(plan);
+  }
+  std::ranges::stable_partition(all, [](const Record& plan) { return plan.origin->was_confirmed; });
+  const std::size_t plans = all.size();
+  for (const std::deque<Record>* runs : {&earlier_, &records_})
+    std::ranges::copy_if(*runs, std::back_inserter(all),
+                         [](const Record& each) { return each.job.explores; });
+  if (all.size() > plans + kRunsMax)
+    all.erase(all.begin() + static_cast<std::ptrdiff_t>(plans), all.end() - kRunsMax);
+  return all;
+}
+
 void Planner::add(std::vector<Record> records) {
   for (Record& added : records) {
     added.key = added.job.key();
@@ -208,7 +309,16 @@ void Planner::add(std::vector<Record> records) {
                   [&](const Job& replay) { return !record.is_migrated && replay.key() == record.key; });
   }
   const std::size_t before = problems_.size();
-  problems_ = find_problems(records_, catalogue_, experience_, {scope_.known, scope_.known_symptoms});
+  const Evidence evidence(records_, catalogue_, experience_);
+  rechecks_ = judge_rechecks(plans_, evidence, [&](const Job& job) { return scope_.can_replay(job); });
+  problems_ = find_problems(records_, evidence, rechecks_, scope_.known);
+  for (const Recheck& recheck : rechecks_) {
+    if (recheck.example.record != nullptr) numbers_.inherit(recheck.number(), recheck.example.id());
+  }
+  numbers_.assign(problems_);
+  std::erase_if(rechecks_, [&](const Recheck& each) {
+    return !scope_.rechecked.empty() && !scope_.rechecked.contains(each.number());
+  });
   if (problems_.size() > before) last_problem_ = exploring_;
   if (!has_begun_) inherited_ = records_.size();
   doubts_ = find_doubts(records_, inherited_);
@@ -222,15 +332,16 @@ std::pair<std::uint64_t, std::uint64_t> Planner::count_points() const {
   std::map<std::string, bool> tried;
   for (const auto& [point, entry] : catalogue_.entries()) {
     const auto has_result = [](const auto& each) { return each.second.passed + each.second.failed > 0; };
-    if (is_in_shard(point)) tried[point.name()] |= std::ranges::any_of(entry.tries, has_result);
+    if (is_in_shard(point) && !entry.is_inherited)
+      tried[point.name()] |= std::ranges::any_of(entry.tries, has_result);
   }
   return {std::ranges::count_if(tried, [](const auto& each) { return each.second; }), tried.size()};
 }
 
 Job Planner::next(const std::vector<Job>& running, Duration left) {
   has_begun_ = true;
-  std::optional<Job> job;
-  if (!replays_.empty()) {
+  std::optional<Job> job = next_recheck(running);
+  if (!job && !replays_.empty()) {
     job = std::move(replays_.back());
     job->explores = true;
     replays_.pop_back();
@@ -249,10 +360,25 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
   // What the load alone shows would end every run before its first fault.
   job->base.stop_at_violation = std::ranges::none_of(problems_, [&](const Problem& problem) {
     const Cause& cause = problem.main().cause;
-    return cause.events.empty() && cause.kind == Symptom::Kind::kAnswer &&
+    return cause.events.empty() && cause.symptom.kind == Symptom::Kind::kAnswer &&
            cause.workload == job->base.workload.name;
   });
   return *std::move(job);
+}
+
+/// The plans take turns, because a problem that is still there mostly shows in its first run.
+std::optional<Job> Planner::next_recheck(const std::vector<Job>& running) const {
+  std::optional<Job> first;
+  std::int64_t least = INT64_MAX;
+  for (const Recheck& recheck : rechecks_) {
+    for (const Recheck::Wish& wish : recheck.wishes) {
+      const std::int64_t begun = std::ranges::count(running, wish.job.key(), &Job::key);
+      if (begun >= wish.wanted || wish.made + begun >= least) continue;
+      first = wish.job;
+      least = wish.made + begun;
+    }
+  }
+  return first;
 }
 
 std::optional<Job> Planner::next_repetition(const std::vector<Job>& running) const {
@@ -263,12 +389,12 @@ std::optional<Job> Planner::next_repetition(const std::vector<Job>& running) con
 }
 
 /// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets a
-/// third while many problems were never repeated. It gets up to half while no new problem appears, and once
+/// third while many problems are not confirmed. It gets up to half while no new problem appears, and once
 /// every point was tried.
 Duration Planner::time_for_shrinking() const {
   const auto [tried, points] = count_points();
   if (points > 0 && tried == points) return exploring_;
-  const Duration usual = lags_in_repeating(problems_)
+  const Duration usual = lags_in_confirming(problems_)
                              ? exploring_ / 2
                              : std::clamp(in_trials_ * 8 / 5 - exploring_, exploring_ / 12, exploring_ / 4);
   return std::min(exploring_, usual + in_vain_ * 3 / 4);
@@ -284,22 +410,17 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
     keys.insert(job.key());
     spent += likely_time_of(job, experience_);
   }
-  const bool lags = lags_in_repeating(problems_);
   const Job* first = nullptr;
   std::pair least(SIZE_MAX, UINT32_MAX);
   bool is_urgent = false;
   for (const Problem& problem : problems_) {
     for (const Route& route : problem.routes) {
       const Shrunk& shrunk = route.shrunk;
-      // A plan that fails is worth its shrinking. One that has passed, or that nobody asks for, can wait.
-      const std::size_t waits = route.known ? 999 : &route == &problem.main() ? 0 : 9;
-      const std::size_t steps =
-          shrunk.has_repeated ? shrunk.keys.size() + (lags ? 5 : 0) : shrunk.keys.size() * 3;
-      const std::pair turn(steps + waits, experience_.times_of_rarest(shrunk.events()));
+      const std::pair turn(turn_of(route, problem, problems_), experience_.times_of_rarest(shrunk.events()));
       if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
       // Only its shrunk name can show that a failure is a known one.
-      is_urgent = !(scope_.known.empty() && scope_.known_symptoms.empty()) && !route.known;
+      is_urgent = !scope_.known.empty() && !route.known;
       least = turn;
     }
   }
@@ -315,10 +436,12 @@ std::vector<Method> Planner::methods_due(const std::vector<Job>& running) const 
   for (const auto& [method, share] : kShares) {
     Duration time = experience_.effort(method).time + seconds(1);
     for (const Job& job : running) {
-      if (job.explores && !job.trials.empty() && job.trials.back().method == method)
+      if (job.explores && !job.trials.empty() && job.method() == method)
         time += likely_time_of(job, experience_) / 2;
     }
-    if (!scope_.without.contains(method)) by_time.emplace(time.seconds() / share, method);
+    const bool is_possible =
+        method != Method::kLate || scope_.repertoire.fitted(experience_).holds_peer_messages();
+    if (is_possible && !scope_.without.contains(method)) by_time.emplace(time.seconds() / share, method);
   }
   std::vector<Method> methods;
   methods.reserve(by_time.size());
@@ -354,14 +477,15 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
   // A torn loss or a short write cuts only a record that spans sectors.
   if (may_pad && takes_long_values_ && restarts && rng.chance(1, 2))
     job.base.workload.value_size = scope_.value_size;
-  RunComposer composer(*this, scope_, job, running, restarts, rng);
+  const bool holds = !methods.empty() && methods.front() == Method::kLate;
+  RunComposer composer(*this, scope_, job, running, restarts, holds, rng);
   composer.add_opening(length);
   if (scope_.may_be_patient && job.trials.empty() && !aims && rng.chance(1, 4))
     job.base.client.operation_timeout = kPatientTimeout;
   // The load takes most of the processors' time, and only some points need many writes.
   const bool is_dense = !methods.empty() && methods.front() == Method::kDense;
   const bool varies_rate = job.trials.empty() && scope_.low_rate > 0;
-  if (varies_rate && !is_dense && rng.chance(aims ? 3 : 4, 5)) composer.lower_rate();
+  if (varies_rate && !is_dense && !holds && rng.chance(aims ? 3 : 4, 5)) composer.lower_rate();
   // Random faults meet such a point only if it comes often.
   const auto needs_writes = [&](const auto& each) {
     return catalogue_.is_periodic(each.first) && !catalogue_.is_common(each.first);
@@ -369,6 +493,7 @@ Job Planner::next_exploration(const std::vector<Job>& running, Duration left) co
   if (varies_rate && is_dense && std::ranges::any_of(catalogue_.entries(), needs_writes))
     job.base.load.rate *= 3;
   for (const Method method : methods) composer.fill(method, length);
+  if (!scope_.without.contains(Method::kFailover) && (holds || rng.chance(1, 3))) composer.add_rotation();
   return job;
 }
 

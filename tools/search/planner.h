@@ -2,6 +2,7 @@
 // Decides what a search runs next, from the records of its runs so far. Pure.
 
 #include "tools/search/doubts.h"
+#include "tools/search/numbers.h"
 #include "tools/search/problems.h"
 #include "tools/search/scenes.h"
 
@@ -17,7 +18,7 @@ namespace ordeal::search {
 struct Scope {
   std::vector<Plan> bases;  ///< one for each workload and choice of options
   Repertoire repertoire;
-  std::vector<std::string> known = {};
+  std::vector<KnownSymptom> known = {};
   std::uint64_t seed = 0;
   /// Only the points whose hash leaves this remainder are tried.
   std::uint32_t shard = 0;
@@ -28,10 +29,13 @@ struct Scope {
   std::uint32_t value_size = 0;  ///< of the registers of some runs; 0: all runs have short values
   std::uint32_t low_rate = 0;    ///< of some runs; 0: all runs have that of their base
   std::set<Method> without = {};
-  std::vector<KnownSymptom> known_symptoms = {};  ///< the key `known`, beside `search.known`
-  bool may_be_patient = false;                    ///< the clients of some runs wait for kPatientTimeout
+  bool may_be_patient = false;             ///< the clients of some runs wait for kPatientTimeout
+  bool only_rechecks = false;              ///< it tries nothing new
+  std::set<std::uint32_t> rechecked = {};  ///< the numbers of the problems to recheck; empty: all
 
   [[nodiscard]] bool allows(const Job& job) const;
+  /// The same for a job of another version of the system, which may have had other workloads and faults.
+  [[nodiscard]] bool can_replay(const Job& job) const;
 };
 
 class Planner {
@@ -41,12 +45,23 @@ class Planner {
   Planner(const Planner&) = delete;
   Planner& operator=(const Planner&) = delete;
 
+  /// What the folder has besides its records: the numbers, and the result of `legacy` in an earlier search.
+  /// Requires: it has no records yet.
+  void inherit(Numbers numbers, std::vector<Record> legacy);
+  /// For a search that rechecks this one: the plans of the problems, and the runs that have found the points.
+  [[nodiscard]] std::vector<Record> legacy() const;
   /// In the order in which the runs ended.
   void add(std::vector<Record> records);
   /// `running`: the jobs that have no record yet. `left`: of the search's time. Each call gives a new number.
   /// Requires: the scope has bases.
   [[nodiscard]] Job next(const std::vector<Job>& running, Duration left = seconds(3600));
+  /// The job that `next` gives while a problem needs a further run to be rechecked.
+  [[nodiscard]] std::optional<Job> next_recheck(const std::vector<Job>& running) const;
 
+  [[nodiscard]] const Scope& scope() const { return scope_; }
+  [[nodiscard]] const Numbers& numbers() const { return numbers_; }
+  /// Of the problems that the scope names.
+  [[nodiscard]] const std::vector<Recheck>& rechecks() const { return rechecks_; }
   [[nodiscard]] const std::deque<Record>& records() const { return records_; }
   [[nodiscard]] const Catalogue& catalogue() const { return catalogue_; }
   [[nodiscard]] const Experience& experience() const { return experience_; }
@@ -69,10 +84,14 @@ class Planner {
 
   const Scope scope_;
   std::vector<Job> replays_;
+  std::deque<Record> plans_;    ///< to recheck
+  std::deque<Record> earlier_;  ///< the runs of an earlier search
   std::deque<Record> records_;
   Catalogue catalogue_;
   Experience experience_;
   std::vector<Problem> problems_;
+  Numbers numbers_;
+  std::vector<Recheck> rechecks_;
   std::vector<Doubt> doubts_;
   std::uint64_t last_number_ = 0;
   std::uint64_t explorations_ = 0;

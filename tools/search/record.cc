@@ -70,7 +70,7 @@ bool is_consistent(const Record& record) {
                                    sighting.after <= record.played[sighting.played].faults.size());
   };
   return std::ranges::all_of(record.played, has_trial) && std::ranges::all_of(record.sightings, has_faults) &&
-         (!record.failed() || !record.symptoms.empty());
+         (!record.failed() || !record.symptoms.empty()) && (!record.origin || record.job.trials.size() == 1);
 }
 
 }  // namespace
@@ -155,6 +155,15 @@ static void json_fields(JsonFields& json, Symptom& symptom) {
   json.field("node", symptom.node);
   json.field("words", symptom.words);
   json.field_if_set("has_rounds", symptom.has_rounds);
+  json.field_if(symptom.stack.has_value(), "stack", symptom.stack);
+}
+
+static void json_fields(JsonFields& json, Origin& origin) {
+  json.field("number", origin.number);
+  json.field("title", origin.title);
+  json.field("failures", origin.failures);
+  json.field("passes", origin.passes);
+  json.field("was_confirmed", origin.was_confirmed);
 }
 
 static void json_fields(JsonFields& json, OddLine& line) {
@@ -193,6 +202,7 @@ static void json_fields(JsonFields& json, Record& record) {
   }
   json.field("run", record.run);
   json.field("bytes", record.bytes);
+  json.field_if(record.origin.has_value(), "origin", record.origin);
 }
 
 std::string print_record(const Record& record) {

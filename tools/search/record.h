@@ -61,6 +61,10 @@ struct Symptom {
   NodeId node = {};                    ///< that showed it
   std::string words = {};              ///< the last of a node that exited
   bool has_rounds = false;  ///< the verdict has counted it, and blames the rounds from `since` to `at`
+  std::optional<report::CrashName> stack = {};
+
+  /// Its name, with the place of a crash.
+  [[nodiscard]] std::string label() const { return stack ? name + " in " + stack->place() : name; }
 };
 
 /// A checker that cannot tell two anomalies apart names both, as in "stale read or lost write".
@@ -73,6 +77,15 @@ struct OddLine {
   report::LogQuote quote;
   std::uint64_t shape = 0;
   Duration at;
+};
+
+/// The problem of an earlier search that a plan has shown.
+struct Origin {
+  std::uint32_t number = 0;
+  std::string title;
+  std::uint32_t failures = 0;
+  std::uint32_t passes = 0;  ///< of the plan's faults, with those that failed
+  bool was_confirmed = false;
 };
 
 struct Record {
@@ -101,6 +114,8 @@ struct Record {
   std::uint64_t bytes = 0;
   std::uint64_t key = 0;     ///< of its job; set by the planner
   bool is_migrated = false;  ///< it was read from version 1
+  /// Set: it is no run, but a plan to recheck. It has only its job, and the symptoms of that problem.
+  std::optional<Origin> origin;
 
   [[nodiscard]] bool failed() const { return verdict == report::RunVerdict::kInvalid; }
   [[nodiscard]] bool is_decided() const { return failed() || verdict == report::RunVerdict::kValid; }

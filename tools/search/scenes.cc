@@ -1,5 +1,6 @@
 #include "tools/search/scenes.h"
 
+#include "common/message_fault.h"
 #include "tools/search/fault_roles.h"
 
 #include <algorithm>
@@ -53,6 +54,12 @@ bool Repertoire::has(const FaultRequest& like) const {
   return std::ranges::any_of(requests, [&](const FaultRequest& each) {
     return each.fault == like.fault && each.shape == like.shape &&
            (like.target != "leader" || each.target == "leader");
+  });
+}
+
+bool Repertoire::holds_peer_messages() const {
+  return std::ranges::any_of(requests, [](const FaultRequest& each) {
+    return each.is(FaultShape::kRequestHold) && each.to == kToPeers;
   });
 }
 
@@ -216,6 +223,73 @@ Events Composer::failover() {
   }
   if (has_one_node(condition->request)) events.front().request.target = kThatNode;
   events.insert(events.begin(), *std::move(condition));
+  return events;
+}
+
+Events Composer::late_message(Events way) {
+  std::optional<FaultEvent> hold = draw([](const FaultRequest& request) {
+    return request.is(FaultShape::kRequestHold) && request.to == kToPeers && request.target != "majority";
+  });
+  if (!hold) return {};
+  const std::string leader = repertoire_.has({"request", "hold", "leader"}) ? "leader" : "one";
+  if (way.empty()) {
+    // The leader's messages carry the data.
+    if (rng_.chance(3, 4)) hold->request.target = leader;
+    way = {*hold};
+  } else {
+    // An answer travels on the connection of the node that has asked, and only that node can hold it.
+    hold->request.target = rng_.chance(3, 4) ? kThatNode : "all";
+    way.back().request = hold->request;
+  }
+  const std::size_t held = way.size() - 1;
+  const Duration began = end_of(way[held]) - way[held].length;
+  const auto add = [&](FaultEvent event, Duration after) {
+    event.at = began + after + event.at;
+    event.round = way[held].round;
+    way.push_back(std::move(event));
+  };
+  // The sender must give up on the connection, and the cluster must move on, before the message arrives.
+  const Duration stall = std::max(timing_.draw_absence(rng_), seconds(1));
+  Duration length = stall + rounded(0.3 + 4 * rng_.unit());
+  // A node without power would lose the message.
+  if (const Events election = rng_.chance(1, 3) ? absence(leader) : Events();
+      !election.empty() && part_of(election.front().request) != Part::kCrash) {
+    for (const FaultEvent& event : election) add(event, kBrief * 2);
+    length = end_of(way.back()) - began + rounded(timing_.pace.seconds() * (0.3 + rng_.unit()));
+  } else if (repertoire_.has({"pause", "", "leader"}) && rng_.chance(3, 4)) {
+    // A follower that hears nothing begins an election, after which it would ignore the message.
+    add(timed({}, stall, {"pause", "", "follower"}), Duration());
+  }
+  way[held].length = length;
+  // The leader would repair the damage with its next message.
+  const std::optional<FaultEvent> last = draw([&](const FaultRequest& request) {
+    return part_of(request) != Part::kCondition && request.to.empty() &&
+           (request.target == leader || (request.target == "all" && part_of(request) == Part::kCrash));
+  });
+  // A pause of the sender lets the message pass, so it may come first.
+  if (last && rng_.chance(4, 5))
+    add(*last, length + kBrief * rng_.between(last->request.is(FaultKind::kPause) ? -1 : 1, 2));
+  return way;
+}
+
+/// A node that was cut off lacks entries, so it cannot win an election just after its return. Each minority
+/// is cut off as the one before returns, which leaves one node that can win. The first cut only prepares
+/// that.
+Events Composer::rotation(std::uint32_t nodes, bool has_leader) const {
+  constexpr std::uint32_t kTurnsMax = 5;
+  const Duration turn = std::max(rounded(timing_.pace.seconds() * 1.2), seconds(1));
+  const std::uint32_t turns = std::min(nodes, kTurnsMax);
+  Events events;
+  if (has_leader && repertoire_.has({"transfer", "", ""})) {
+    for (std::uint32_t n = 1; n <= turns; ++n)
+      events = followed_by(std::move(events), {timed({}, kBrief, {"transfer", "", node_name(NodeId(n))})});
+    return events;
+  }
+  const std::uint32_t cut = has_leader ? (nodes - 1) / 2 : 1;
+  if (nodes < 2 || !repertoire_.has({"partition", "isolate-one", ""})) return events;
+  for (std::uint32_t i = 0; i < (has_leader ? turns + 1 : turns) * cut; ++i)
+    events.push_back(timed(turn * (i / cut), turn + kBrief,
+                           {"partition", "isolate-one", node_name(NodeId(i % nodes + 1))}));
   return events;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// The random trials that need no point: failovers, sequences and dense random faults. Pure.
+// The random trials that need no point: failovers, sequences, late messages and dense random faults. Pure.
 
 #include "common/prng.h"
 #include "tools/search/experience.h"
@@ -16,6 +16,7 @@ struct Repertoire {
   std::vector<FaultRequest> requests;  ///< with every shape, target and role that fits
 
   [[nodiscard]] bool has(const FaultRequest& like) const;
+  [[nodiscard]] bool holds_peer_messages() const;
   /// With the faults between components that were seen to connect, and without those that do not work.
   [[nodiscard]] Repertoire fitted(const Experience& experience) const;
 };
@@ -34,6 +35,11 @@ class Composer {
   [[nodiscard]] Events sequence();
   /// Three sequences of faults of all kinds, side by side.
   [[nodiscard]] Events dense();
+  /// A connection between two nodes stands still across an election or a snapshot. Its messages then arrive,
+  /// and a fault follows at once. The last event of `way` waits for the message to hold. Empty: any will do.
+  [[nodiscard]] Events late_message(Events way);
+  /// Each node leads in turn, or serves alone if the system has no leader, so that reads meet its own data.
+  [[nodiscard]] Events rotation(std::uint32_t nodes, bool has_leader) const;
 
  private:
   /// Adds a fault during the last one, soon after it, or after the recovery.

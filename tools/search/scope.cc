@@ -8,6 +8,7 @@
 #include "controller/run/commands/command_terms.h"
 #include "nemesis/faults/traits.h"
 #include "tools/search/fault_roles.h"
+#include "tools/search/known.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -170,7 +171,7 @@ std::string description_in(const std::filesystem::path& folder) {
   return folder / (std::filesystem::exists(folder / "system.yaml", ignored) ? "system.yaml" : "system.yml");
 }
 
-/// To accept a problem in `known` or `search.known` must not begin a new search. The identity begins with
+/// To accept a problem in `known` must not begin a new search. The identity begins with
 /// system.yaml.
 std::string without_search_key(const std::string& identity) {
   std::string kept;
@@ -211,6 +212,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
   if (!identity.ok()) return identity.error();
   *identity = without_search_key(*identity);
   const env::SearchScope declared = first->system->search_scope();
+  if (!declared.known.empty()) return refuse_old_names(declared.known);
   const std::vector<campaign::PlanOptions> variants = variants_of(options, declared);
   if (variants.size() > kBasesMax)
     return invalid_argument(
@@ -250,8 +252,7 @@ Result<Setting> find_setting(campaign::PlanOptions options, const env::Place& pl
                                     support->file_calls.error().message);
   if (setting.scope.repertoire.requests.empty())
     return Error{ErrorCode::kUnsupported, "no fault can be injected here. Run `ordeal doctor`"};
-  setting.scope.known = declared.known;
-  setting.scope.known_symptoms = usual->plan.system.known;
+  setting.scope.known = usual->plan.system.known;
   if (!options.concurrency && std::ranges::all_of(setting.scope.bases, load_may_rise))
     setting.scope.crowd = std::min(kCrowdMax, 6 * usual->plan.nodes);
   if (!options.rate && std::ranges::all_of(setting.scope.bases, load_may_rise))

@@ -19,6 +19,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <map>
+#include <ranges>
 
 namespace ordeal::search {
 namespace {
@@ -44,6 +45,58 @@ std::atomic<std::uint64_t>* shared_counter() {
   return new (page) std::atomic<std::uint64_t>(0);
 }
 
+/// A stored plan lacks what system.yaml adds to it, so this gives the job today's base. Returns the run of
+/// that base. Null: the system no longer has its workload.
+const campaign::CampaignOptions* fit_base(const Setting& setting, Job& job) {
+  const campaign::CampaignOptions* found = nullptr;
+  std::ptrdiff_t most = -1;
+  for (const campaign::CampaignOptions& run : setting.runs) {
+    // Another version of the system may have other options.
+    const std::ptrdiff_t shared =
+        std::ranges::count_if(
+            run.plan.system.options,
+            [&](const auto& option) { return std::ranges::contains(job.base.system.options, option); }) +
+        (run.plan.system.options == job.base.system.options ? 1 : 0);
+    if (run.plan.workload.name != job.base.workload.name || shared <= most) continue;
+    found = &run;
+    most = shared;
+  }
+  if (found == nullptr) return nullptr;
+  Plan base = found->plan;
+  base.expect_recovery = job.base.expect_recovery;
+  base.time_limit = job.base.time_limit;
+  if (job.base.load.concurrency == setting.scope.crowd) base.load.concurrency = setting.scope.crowd;
+  if (setting.scope.low_rate > 0) base.load.rate = job.base.load.rate;
+  if (job.is_patient()) base.client.operation_timeout = kPatientTimeout;
+  base.workload.value_size = job.base.workload.value_size;
+  base.stop_at_violation = job.base.stop_at_violation;
+  job.base = std::move(base);
+  return found;
+}
+
+/// The folder's name does not change with a program that is rebuilt outside the system's folder. So a recheck
+/// always begins a new search, which inherits from the latest that has problems.
+Result<Folder> begin_recheck(Folder folder, const Setting& setting, const Hooks& hooks) {
+  for (const Folder& version : folder.versions()) {
+    Planner earlier({{}, {}, setting.scope.known}, {});
+    if (Status loaded = version.load(earlier); !loaded.ok()) return loaded.error();
+    std::vector<Record> legacy = earlier.legacy();
+    if (legacy.empty() || !legacy.front().origin) continue;
+    for (const std::uint32_t number : setting.scope.rechecked) {
+      if (std::ranges::none_of(
+              legacy, [&](const Record& each) { return each.origin && each.origin->number == number; }))
+        return invalid_argument(fmt::format("the search in {} has no problem {}. Its page lists the numbers",
+                                            version.path().string(), number));
+    }
+    for (Record& record : legacy) fit_base(setting, record.job);
+    hooks.note("rechecking the problems of " + version.path().string());
+    return std::move(folder).begin_anew(legacy);
+  }
+  return invalid_argument(fmt::format(
+      "{} has no search with a problem to recheck. Name its store with --store, or remove --recheck",
+      folder.path().parent_path().string()));
+}
+
 class Search {
  public:
   Search(const Options& options, const Hooks& hooks, Setting setting, Folder folder,
@@ -67,7 +120,10 @@ class Search {
       const Duration left = options_.length - (now - began);
       // Another run would hardly get beyond its start.
       if (next_start > began && left < ledger_.planner().experience().overhead() / 2) goes_on = false;
-      if (goes_on && workers_.size() < pacer_.jobs() && now >= next_start) {
+      const bool has_room = goes_on && workers_.size() < pacer_.jobs() && now >= next_start;
+      if (has_room && options_.rechecks && !ledger_.planner().next_recheck(running_jobs())) {
+        goes_on = !workers_.empty();
+      } else if (has_room) {
         status = start_worker(left);
         next_start = now + kStartsApart;
       }
@@ -100,54 +156,23 @@ class Search {
                               plural(workers_.size(), "run")));
   }
 
-  /// A stored plan lacks what system.yaml adds to it.
-  [[nodiscard]] const campaign::CampaignOptions* find_run(const Job& job) const {
-    const campaign::CampaignOptions* found = nullptr;
-    for (const campaign::CampaignOptions& run : setting_.runs) {
-      // Another version of the system may have other options.
-      if (run.plan.workload.name == job.base.workload.name &&
-          (found == nullptr || run.plan.system.options == job.base.system.options))
-        found = &run;
-    }
-    return found;
-  }
-
-  /// Requires: it has a run.
-  [[nodiscard]] Plan base_of(const Job& job) const {
-    Plan base = find_run(job)->plan;
-    base.expect_recovery = job.base.expect_recovery;
-    base.time_limit = job.base.time_limit;
-    if (job.base.load.concurrency == setting_.scope.crowd) base.load.concurrency = setting_.scope.crowd;
-    if (setting_.scope.low_rate > 0) base.load.rate = job.base.load.rate;
-    if (job.is_patient()) base.client.operation_timeout = kPatientTimeout;
-    base.workload.value_size = job.base.workload.value_size;
-    base.stop_at_violation = job.base.stop_at_violation;
-    return base;
-  }
-
   [[nodiscard]] std::vector<Job> fitting(std::vector<Job> jobs) const {
-    std::erase_if(jobs, [&](const Job& job) { return find_run(job) == nullptr; });
-    for (Job& job : jobs) job.base = base_of(job);
-    std::erase_if(jobs, [&](const Job& job) {
-      return !setting_.scope.allows(job) ||
-             std::ranges::any_of(job.plan().fault_events, [&](const FaultEvent& event) {
-               return fault_traits(event.request.fault).kind == FaultKind::kUnknown &&
-                      !setting_.scope.repertoire.has(event.request);
-             });
-    });
+    for (Job& job : jobs) fit_base(setting_, job);
+    std::erase_if(jobs, [&](const Job& job) { return !setting_.scope.can_replay(job); });
     return jobs;
   }
 
+  [[nodiscard]] std::vector<Job> running_jobs() const {
+    return workers_ | std::views::values | std::ranges::to<std::vector>();
+  }
+
   Status start_worker(Duration left) {
-    std::vector<Job> running;
-    for (const auto& [worker, job] : workers_) running.push_back(job);
-    Job job = ledger_.planner().next(running, left);
-    const campaign::CampaignOptions* known = find_run(job);
+    Job job = ledger_.planner().next(running_jobs(), left);
+    const campaign::CampaignOptions* known = fit_base(setting_, job);
     if (known == nullptr)
       return invalid_argument(fmt::format("{} has records of another search. Remove that folder",
                                           ledger_.folder().path().string()));
     campaign::CampaignOptions run = *known;
-    job.base = base_of(job);
     run.store = ledger_.folder().kept();
     run.argv = options_.argv;
     // A plan must repeat as its user will run it.
@@ -235,10 +260,13 @@ Result<Outcome> run_search(Setting setting, const Options& options, const Hooks&
   setting.scope.shard = options.shard;
   setting.scope.shards = options.shards;
   setting.scope.without = options.without;
+  setting.scope.only_rechecks = options.rechecks;
+  setting.scope.rechecked = options.problems;
   setting.scope.seed = options.seed ? *options.seed + options.shard : campaign::draw_seed();
   Result<Folder> folder =
       Folder::open(options.store / folder_of(setting, options.shard, options.shards),
                    setting.scope.bases.front().system.folder, setting.runs.front().system->secrets());
+  if (folder.ok() && options.rechecks) folder = begin_recheck(*std::move(folder), setting, hooks);
   if (!folder.ok()) return folder.error();
   for (const std::string& note : setting.heading.notes) hooks.note("note: " + note);
   return Search(options, hooks, std::move(setting), *std::move(folder), report::describe_machine()).run();

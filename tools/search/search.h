@@ -22,6 +22,8 @@ struct Options {
   std::vector<std::string> argv = {};
   std::set<Method> without = {};
   bool ends_on_time = true;  ///< within 30 s of `length`. False: each run goes on to its end
+  bool rechecks = false;     ///< it begins anew, plays the problems of the latest search, and ends
+  std::set<std::uint32_t> problems = {};  ///< to recheck; empty: all
 };
 
 struct Hooks {

@@ -63,6 +63,10 @@ class Shrinker {
     // That was enough for the run to fail, and the first runs of a search wait longer.
     result_.job.base.expect_recovery = result_.example.record->job.base.expect_recovery;
     result_.has_repeated = result_.example.record != &record_;
+    if (clearest_.record != nullptr && clearest_.record->key == result_.job.key() &&
+        clearest_.record->symptoms.size() < result_.example.record->symptoms.size() &&
+        same_failure(clearest_.record))
+      result_.example = clearest_;
     return std::move(result_);
   }
 
@@ -150,6 +154,12 @@ class Shrinker {
     if (brief.size() < likeliest.size()) add(without_anchors(brief, record_.roles, false), kShortRun);
     for (const std::size_t place : suspects)
       add(without_anchors(joined(place, place + 1), record_.roles, true), kShortRun);
+    // A rotation shows the damage that an earlier trial has left in one replica.
+    const std::size_t last = earlier_.size() - 1;
+    for (const std::size_t place : suspects) {
+      if (place < last && record_.trial_of(earlier_[last]).method == Method::kRotation)
+        add(followed_by(joined(place, place + 1), joined(last, last + 1)), kShortRun);
+    }
     // The trial before may have left damage that this one has only brought out.
     if (first > 0) add(joined(first - 1, first + 1), kShortRun);
     add(likeliest, kLongRun);
@@ -258,6 +268,7 @@ class Shrinker {
       ++repeats.runs;
       if (failure) ++repeats.failed;
       if (failure && confirms) latest_ = std::max(latest_, time_to(*failure));
+      if (failure && confirms && record->symptoms.size() == 1) clearest_ = *failure;
     }
     return repeats;
   }
@@ -273,6 +284,7 @@ class Shrinker {
   std::size_t runs_used_ = 0;            ///< of the smallest job; they chose it, so they do not confirm it
   Duration latest_;                      ///< the longest that it took to fail
   Duration without_faults_ = kShortRun;  ///< the length of a job that has none
+  Failure clearest_;                     ///< of a run whose report tells of nothing else
   Shrunk result_;
 };
 
@@ -298,8 +310,9 @@ bool Evidence::are_alike(const Failure& one, const Failure& other, bool loosely)
   const std::string& name = one.symptom->name;
   const std::string& other_name = other.symptom->name;
   if (one.symptom->kind != other.symptom->kind) return false;
-  if (one.symptom->kind == Symptom::Kind::kOutage) return true;
-  if (one.symptom->kind != Symptom::Kind::kAnswer) return one.crash_words() == other.crash_words();
+  if (one.symptom->kind == Symptom::Kind::kOutage || one.symptom->kind == Symptom::Kind::kLogLine)
+    return true;
+  if (one.symptom->kind != Symptom::Kind::kAnswer) return are_like_crashes(*one.symptom, *other.symptom);
   if (name == other_name) return true;
   if (without_faults_.contains(name) || without_faults_.contains(other_name)) return false;
   return loosely || are_like_names(name, other_name);
@@ -315,7 +328,8 @@ bool Evidence::repeats(const Failure& one, const Failure& other, bool loosely) c
     return false;
   const Cause first = latest_cause(one);
   const Cause second = latest_cause(other);
-  return first.component == second.component && first.faults == second.faults && first.aim == second.aim;
+  return first.component == second.component && first.faults == second.faults && first.aim == second.aim &&
+         (first.aim || !one.symptom->stack || !other.symptom->stack);
 }
 
 Shrunk shrink(const Failure& failure, const Evidence& evidence, Effort effort) {

@@ -29,7 +29,7 @@ class Evidence {
   /// One bug shows as several anomalies, so `loosely` tells wrong answers apart only if one needs no fault.
   [[nodiscard]] bool are_alike(const Failure& one, const Failure& other, bool loosely) const;
   /// The same, or both are crashes of one component after the same faults. The same damage may stop a node
-  /// with other words each time.
+  /// with other words each time. Two stacks must come after the same point, too.
   [[nodiscard]] bool repeats(const Failure& one, const Failure& other, bool loosely) const;
 
  private:
@@ -52,12 +52,15 @@ struct Shrunk {
   std::optional<Job> next;       ///< none: it is done
   std::set<std::uint64_t> keys;  ///< of the jobs that it has asked for
   bool has_repeated = false;     ///< another run has failed in the same way
+  bool is_inherited = false;     ///< an earlier search has confirmed it, and a recheck has failed
 
   [[nodiscard]] const Events& events() const { return job.trials.front().events; }
   /// Its plan failed twice more, and the control passed.
   [[nodiscard]] bool is_confirmed() const {
-    return repeats.failed >= 2 && (events().empty() || control.runs > control.failed);
+    return is_inherited || (repeats.failed >= 2 && (events().empty() || control.runs > control.failed));
   }
+  /// It needs all of its faults, as far as shrinking can tell.
+  [[nodiscard]] bool is_minimal() const { return is_confirmed() || (has_repeated && !next); }
 };
 
 /// A search has other things to do, and spends the least.

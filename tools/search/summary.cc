@@ -4,6 +4,7 @@
 #include "controller/campaign/exit_code.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -23,6 +24,13 @@ std::string time_words(Duration time) {
 }
 
 std::string Summary::text() const {
+  if (!rechecked.empty()) {
+    std::vector<std::string> counts;
+    for (const auto& [result, count] : rechecked)
+      counts.push_back(fmt::format("{} {}", count, to_text(result)));
+    return fmt::format("Problems rechecked in {} and {}: {}.", time_words(time), plural(runs, "run"),
+                       fmt::join(counts, ", "));
+  }
   return fmt::format(
       "{}{} in {}. {}{}, {}{}{}.",
       problems > 0          ? plural(problems, "problem")
@@ -50,6 +58,8 @@ std::string Summary::conclusion() const {
 }
 
 std::string Summary::shortfall() const {
+  if (!rechecked.empty())
+    return rechecked.contains(Recheck::Result::kUndecided) ? "An undecided problem may still be there." : "";
   if (decided * 2 < runs - stopped) return "Too few runs had a verdict. The page lists the reasons.";
   if (decided < kDecidedMin) return "Too few runs took place. Search longer.";
   if (unclear > 0) return "An unclear trial may hide a failure. Read its run, or continue the search.";
@@ -110,7 +120,13 @@ Summary summarise(const Planner& planner) {
   std::tie(summary.points_tried, summary.points) = planner.count_points();
   summary.unclear = planner.doubts().size();
   summary.problems = planner.problems().size();
-  for (const Problem& problem : planner.problems()) summary.known += problem.main().known ? 1 : 0;
+  for (const Problem& problem : planner.problems()) {
+    if (problem.main().known) ++summary.known;
+    if (problem.is_confirmed()) ++summary.confirmed;
+  }
+  for (const Recheck& recheck : planner.rechecks()) {
+    if (planner.scope().only_rechecks) ++summary.rechecked[recheck.result];
+  }
   return summary;
 }
 

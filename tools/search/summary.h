@@ -4,6 +4,7 @@
 #include "tools/search/planner.h"
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -18,12 +19,15 @@ struct Summary {
   std::uint64_t points = 0;
   std::uint64_t points_tried = 0;
   std::uint64_t problems = 0;
-  std::uint64_t known = 0;    ///< of those
-  std::uint64_t unclear = 0;  ///< trials
-  Duration time;              ///< during which a run was going on
-  Duration of_runs;           ///< added up, as are its two parts
-  Duration of_trials;         ///< in the runs that explored
+  std::uint64_t known = 0;      ///< of those
+  std::uint64_t confirmed = 0;  ///< likewise
+  std::uint64_t unclear = 0;    ///< trials
+  Duration time;                ///< during which a run was going on
+  Duration of_runs;             ///< added up, as are its two parts
+  Duration of_trials;           ///< in the runs that explored
   Duration of_shrinking;
+  /// The problems of an earlier search by their results. Empty: this command does more than recheck them.
+  std::map<Recheck::Result, std::uint64_t> rechecked;
 
   /// "2 problems in 8 h. 870 runs, 9500 trials, 212 of 230 points tried (92 %)."
   [[nodiscard]] std::string text() const;

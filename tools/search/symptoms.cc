@@ -61,6 +61,7 @@ struct SymptomFinder {
   void add(Symptom symptom) {
     const auto is_same = [&](const Symptom& each) {
       return each.kind == symptom.kind && each.name == symptom.name && each.words == symptom.words &&
+             each.label() == symptom.label() &&
              (each.since == symptom.since || (!each.has_rounds && !symptom.has_rounds));
     };
     symptom.says = report::with_node_names(symptom.says, result.info.node_names);
@@ -71,6 +72,9 @@ struct SymptomFinder {
     const std::string says = fmt::format("{} exited unexpectedly with {}.", end.node, end.how);
     const Duration at = result.history.time(end.position) - load_start;
     Symptom crash{Kind::kCrash, "crash", says, at, {}, parse_node_name(end.node), end.words};
+    if (const auto name = result.info.crashes.find(std::to_string(end.position));
+        name != result.info.crashes.end())
+      crash.stack = name->second;
     // A container's last words are not told apart from its other output.
     for (const OddLine& line : record.odd_lines) {
       if (line.quote.node == crash.node && crash.words.empty()) crash.words = line.quote.text;

@@ -14,8 +14,8 @@
 namespace ordeal::search {
 
 std::string_view to_text(Method method) {
-  constexpr std::array<std::string_view, 7> kNames = {"scene", "aimed", "sequence", "failover",
-                                                      "dense", "reuse", "replay"};
+  constexpr std::array<std::string_view, kMethods> kNames = {
+      "scene", "aimed", "sequence", "failover", "dense", "late", "rotation", "reuse", "replay"};
   return kNames.at(static_cast<std::size_t>(method));
 }
 
@@ -50,6 +50,11 @@ std::uint64_t Job::key() const {
   // A stored plan lacks them.
   plain.base.system.node_names.clear();
   return stable_hash(print_plan(plain.plan()));
+}
+
+Method Job::method() const {
+  const bool rotates = trials.size() > 1 && trials.back().method == Method::kRotation;
+  return trials.at(trials.size() - (rotates ? 2 : 1)).method;
 }
 
 std::string Job::settings() const {

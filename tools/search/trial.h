@@ -17,7 +17,18 @@ inline constexpr Duration kBrief = milliseconds(100);
 inline constexpr Duration kPatientTimeout = seconds(8);
 
 /// How a trial was made. Only older records have kReuse.
-enum class Method : std::uint8_t { kScene, kAimed, kSequence, kFailover, kDense, kReuse, kReplay };
+enum class Method : std::uint8_t {
+  kScene,
+  kAimed,
+  kSequence,
+  kFailover,
+  kDense,
+  kLate,
+  kRotation,
+  kReuse,
+  kReplay
+};
+inline constexpr std::size_t kMethods = static_cast<std::size_t>(Method::kReplay) + 1;
 [[nodiscard]] std::string_view to_text(Method method);
 
 /// Their rounds count from 1, without gaps.
@@ -45,6 +56,8 @@ struct Job {
   [[nodiscard]] std::uint64_t key() const;
   /// The options of the system, which decide how it uses its files.
   [[nodiscard]] std::string settings() const;
+  /// Of its last trial but for a rotation. Requires: it has trials.
+  [[nodiscard]] Method method() const;
   [[nodiscard]] bool is_patient() const { return base.client.operation_timeout == kPatientTimeout; }
   /// It has no faults, and only shows whether the system and its client take long values.
   [[nodiscard]] bool tries_long_values() const {

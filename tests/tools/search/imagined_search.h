@@ -43,7 +43,7 @@ inline void explore(Planner& planner, int runs, const Bug& bug) {
 
 inline std::vector<std::string> sentences(const Planner& planner) {
   std::vector<std::string> all;
-  for (const Problem& problem : planner.problems()) all.push_back(problem.main().sentence());
+  for (const Problem& problem : planner.problems()) all.push_back(problem.main().title());
   return all;
 }
 

@@ -94,6 +94,12 @@ inline Symptom crash(const std::string& words) {
   return {Symptom::Kind::kCrash, "crash", "", {}, {}, NodeId(1), words};
 }
 
+inline Symptom crash_in(const std::string& function, const std::string& words = "cannot parse") {
+  Symptom symptom = crash(words);
+  symptom.stack = {.error = "ParseError", .frames = {function, "main"}};
+  return symptom;
+}
+
 inline Record imagine(const Job& job, const Bug& bug, const Symptom& symptom = answer("lost write"),
                       const std::vector<FilePoint>& recovery = {}) {
   Record record;
@@ -106,6 +112,20 @@ inline Record imagine(const Job& job, const Bug& bug, const Symptom& symptom = a
   }
   if (record.played.empty()) record.load = job.base.time_limit;
   record.took = record.load + seconds(2);
+  return record;
+}
+
+using Bugs = std::vector<std::pair<Bug, Symptom>>;
+
+/// The first bug that a trial meets ends the run.
+inline Record imagine_all(const Job& job, const Bugs& bugs) {
+  auto met = bugs.end();
+  Record record = imagine(job, [&](const Events& events) {
+    met = std::ranges::find_if(bugs, [&](const auto& each) { return each.first(events); });
+    return met != bugs.end();
+  });
+  record.symptoms.clear();
+  if (record.failed()) fail(record, met->second);
   return record;
 }
 

@@ -99,15 +99,6 @@ TEST(SearchPlanner, ACrashAfterTheSameFaultsRepeatsWhateverItsLastLineIs) {
   EXPECT_THAT(sentences(planner), ElementsAre("Killing a node leads to a crash."));
 }
 
-TEST(SearchPlanner, TellsOneFaultAtSeveralNodesAsOneStep) {
-  Job job = job_of({{"pause", "", "n1"}, {"pause", "", "n2"}, {"kill", "", "n2"}, {"pause", "", "n2"}});
-  job.trials = {{job.plan().fault_events}};
-  Planner planner(imagined_scope(), {});
-  planner.add({imagine(job, kAnyFault)});
-  EXPECT_THAT(sentences(planner), ElementsAre("Pausing 2 nodes in turn, and then killing a node, and then "
-                                              "pausing that node, may lead to a lost write."));
-}
-
 TEST(SearchPlanner, NamesAFileWhoseWritesItCannotSee) {
   Planner planner(imagined_scope(), {});
   Record record = imagine(job_of({kKill}), kNoBug);
@@ -163,9 +154,9 @@ TEST(SearchPlanner, TriesSeveralPointsOfARecoveryInOneTrialAndBlamesOne) {
       EXPECT_GE(std::ranges::count_if(failed.trial_of(failed.played.back()).events, is_in_volley), 2);
       ASSERT_THAT(planner.problems(), SizeIs(1));
       const Route& route = planner.problems().front().main();
-      EXPECT_THAT(route.sentence(), HasSubstr("creates " + guilty.file));
-      EXPECT_THAT(route.shrunk.events(), SizeIs(2)) << route.sentence();
-      EXPECT_TRUE(route.shrunk.is_confirmed()) << route.sentence();
+      EXPECT_THAT(route.title(), HasSubstr("creates " + guilty.file));
+      EXPECT_THAT(route.shrunk.events(), SizeIs(2)) << route.title();
+      EXPECT_TRUE(route.shrunk.is_confirmed()) << route.title();
     }
   }
 }
@@ -192,15 +183,13 @@ TEST(SearchPlanner, ConfirmsTheFirstProblemAtOnceThoughEachStartIsSlow) {
 }
 
 TEST(SearchPlanner, AnEasyBugIsOneProblemAndDoesNotFillTheSearch) {
-  for (const std::string name : {"power all", "lost write in register after power of all"}) {
-    Scope scope = imagined_scope();
-    scope.known = {name};
-    Planner planner(scope, {});
-    explore(planner, 40, after(kPowerOfAll));
-    ASSERT_THAT(sentences(planner), SizeIs(1));
-    EXPECT_LT(planner.problems().front().main().failures, 10U) << "of 40 runs";
-    EXPECT_EQ(summarise(planner).exit_code(), 0) << name;
-  }
+  Scope scope = imagined_scope();
+  scope.known = {{"power all", "lost write", "later"}};
+  Planner planner(scope, {});
+  explore(planner, 40, after(kPowerOfAll));
+  ASSERT_THAT(sentences(planner), SizeIs(1));
+  EXPECT_LT(planner.problems().front().main().failures, 10U) << "of 40 runs";
+  EXPECT_EQ(summarise(planner).exit_code(), 0);
 }
 
 TEST(SearchPlanner, AnEasyBugBansNoKindOfFault) {
@@ -282,23 +271,23 @@ TEST(SearchPlanner, ASendThatWasSeenOnlyTwiceIsNoPointOfItsOwn) {
   EXPECT_THAT(names, ElementsAre("send to peers", "send *vote to peers"));
 }
 
-TEST(SearchPlanner, EachSymptomOfARunIsAProblem) {
+TEST(SearchPlanner, APlanThatShowsTwoSymptomsIsOneProblem) {
   Planner planner(imagined_scope(), {});
   explore(planner, 20, [](const Job& job) {
     Record record = imagine(job, after(kPowerOfAll));
     if (record.failed()) fail(record, crash("bad checksum"));
     return record;
   });
-  EXPECT_THAT(sentences(planner),
-              UnorderedElementsAre(HasSubstr("leads to a lost write"), HasSubstr("leads to a crash")));
+  ASSERT_THAT(sentences(planner), ElementsAre(HasSubstr("leads to a lost write")));
+  EXPECT_THAT(planner.problems().front().routes.back().title(), HasSubstr("leads to a crash"));
 }
 
 TEST(SearchPlanner, AKnownProblemHidesNoOtherSymptom) {
   for (const auto& [known, first, second] :
        {std::tuple("lost write", answer("lost write"), answer("stale read")),
-        std::tuple("crash: disk full", crash("disk full"), crash("segfault"))}) {
+        std::tuple("crash in disk full", crash("disk full"), crash("segfault"))}) {
     Scope scope = imagined_scope();
-    scope.known = {known};
+    scope.known = {{"*", known, "later"}};
     Planner planner(scope, {});
     planner.add({imagine(job_of({kKill}), kAnyFault, first)});
     EXPECT_EQ(summarise(planner).known, 1U);
@@ -310,7 +299,7 @@ TEST(SearchPlanner, AKnownProblemHidesNoOtherSymptom) {
 
 TEST(SearchPlanner, AKnownProblemHidesNoOtherFault) {
   Scope scope = imagined_scope();
-  scope.known = {"kill"};
+  scope.known = {{"kill one", "lost write", "later"}};
   for (const std::vector<FaultRequest>& others : {std::vector{kPowerOfAll}, {kKill, kPause}}) {
     Planner planner(scope, {});
     planner.add({imagine(job_of({kKill}), kAnyFault)});
@@ -325,7 +314,7 @@ TEST(SearchPlanner, AKnownProblemHidesNoOtherFault) {
 TEST(SearchPlanner, AFailureIsKnownOnlyIfEachRoundThatItMayComeFromIs) {
   for (const std::size_t first : {0U, 4U}) {
     Scope scope = imagined_scope();
-    scope.known = {"kill"};
+    scope.known = {{"kill one", "lost write", "later"}};
     Planner planner(scope, {});
     Record record = imagine(job_of({kKill, kKill, kPause, kKill, kKill}), kNoBug);
     Symptom lost = answer("lost write");
@@ -362,7 +351,7 @@ TEST(SearchPlanner, BlamesNoFaultForWhatTimeAloneDoes) {
 
 TEST(SearchPlanner, AFailureIsKnownOnlyByWhatItShrinksTo) {
   Scope scope = imagined_scope();
-  scope.known = {"kill and pause"};
+  scope.known = {{"kill one + pause one", "lost write", "later"}};
   Planner planner(scope, {});
   Job job = job_of({kKill, kPause});
   job.trials = {{followed_by(job.trials[0].events, job.trials[1].events)}};
@@ -393,13 +382,14 @@ TEST(SearchPlanner, BlamesTheTrialInWhichTheLostWriteWasAcknowledged) {
   EXPECT_THAT(sentences(planner), ElementsAre("Cutting the power of all nodes may lead to a lost write."));
 }
 
-TEST(SearchPlanner, KeepsTheProblemsOfTwoWorkloadsApart) {
+TEST(SearchPlanner, TheSameFaultsInTwoWorkloadsAreOneProblem) {
   Scope scope = imagined_scope();
   scope.bases.push_back(scope.bases.front());
   scope.bases.back().workload.name = "set";
   Planner planner(scope, {});
   explore(planner, 40, after(kPowerOfAll));
-  EXPECT_THAT(planner.problems(), SizeIs(2));
+  ASSERT_THAT(planner.problems(), SizeIs(1));
+  EXPECT_THAT(planner.problems().front().routes, SizeIs(2));
 }
 
 TEST(SearchPlanner, ANodeThatStopsOnPurposeIsNoProblem) {

@@ -244,6 +244,43 @@ class ShortSearch(Search):
         self.assertEqual(plan.read_text().count("fault: "), 1, "the other scenes were not removed")
         self.ordeal(1, "run", "--plan", str(plan))
         self.ordeal(0, "run", "--plan", str(plan), "--set", "flush=always")
+        shutil.copytree(plan.parents[1], self.top / "copy", symlinks=True)
+        self.assertIn("the search's copy", self.ordeal(1, "run", "--plan", "copy/problems/1.yaml"))
+        recheck = "search", "--system", "pantry", "--nodes", "1", "--jobs", "2", "--recheck"
+        self.assertIn("has no problem 99", self.ordeal(254, *recheck, "--problem", "99"))
+        self.assertRegex(self.ordeal(1, *recheck, "--problem", "1"), r"(?m)^still there: 1\. Killing a node")
+        self.assertRegex(self.ordeal(0, *recheck, "--problem", "1", "--set", "flush=always"),
+                         r"(?m)^fixed: 1\. Killing a node")
+
+
+class Known(ProgramTest):
+    def test_an_entry_accepts_one_crash_by_its_stack(self):
+        folder = shutil.copytree(TOY, self.top / "toy")
+        (folder / "fragile.py").write_text(
+            "import os, signal, sys\ndef recover(mark):\n"
+            "    assert not os.path.exists(mark), 'started twice'\n"
+            "    open(mark, 'w').close()\nrecover(sys.argv[1] + '/mark')\nsignal.pause()\n")
+        fragile = '  processes:\n    fragile: [python3, "{{folder}}/fragile.py", "{{data}}"]\n'
+        text = (TOY / "system.yaml").read_text().replace("  processes:\n", fragile)
+        kill = {"round": 1, "at": "0s", "for": "100ms", "fault": "kill", "target": "n1"}
+        for function, is_accepted in ("recover", True), ("compact", False):
+            symptom = f"crash in fragile.{function} < *: AssertionError: started twice"
+            known = json.dumps([{"round": "*", "symptom": symptom, "reason": "later"}])
+            (folder / "system.yaml").write_text(f"{text}known: {known}\n")
+            # The load ends at the crash, so the rest of the run proves nothing.
+            output = self.run_plan(2 if is_accepted else 1, [kill], system={"folder": str(folder)},
+                                   time_limit="60s", stop_at_violation=True)
+            self.assertEqual("known symptoms" in " ".join(output.split()), is_accepted)
+
+    def test_the_old_list_is_refused_with_the_entries_to_write(self):
+        folder = shutil.copytree(TOY, self.top / "toy")
+        with (folder / "system.yaml").open("a") as system:
+            system.write("search: {known: [lost write in set after pause of leader]}\n")
+        self.assertIn('- {round: "pause leader*", symptom: "lost write", reason: WHY}',
+                      self.ordeal(254, "search", "--system", "toy"))
+
+    def test_a_recheck_needs_an_earlier_search(self):
+        self.assertIn("no search with a problem", self.ordeal(254, "search", "--system", TOY, "--recheck"))
 
 
 class JudgedRounds(ProgramTest):

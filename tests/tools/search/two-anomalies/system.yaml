@@ -7,5 +7,6 @@ node:
     server: [python3, -BS, "{{folder}}/server.py", "{{ip}}", "{{data}}", "{{bugs}}"]
 client: [python3, -BS, client.py]
 workloads: {set: set-full-linearizable}
-search:
-  known: [duplicate]
+known:
+  - {round: "*", symptom: duplicate, reason: It must hide no other anomaly}
+  - {round: no fault, symptom: duplicate, reason: The same}
