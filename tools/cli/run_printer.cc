@@ -11,6 +11,7 @@
 #include "controller/report/sides.h"
 #include "controller/results/verdict_text.h"
 #include "controller/run/commands/command_terms.h"
+#include "controller/store/copy_totals.h"
 #include "controller/store/store.h"
 #include "controller/timeline/effects.h"
 #include "controller/timeline/wording.h"
@@ -49,21 +50,10 @@ void print_lateness(const env::RunReport& driven) {
 }
 
 void print_counts(const report::VerdictRecord& verdict) {
-  report::FaultCounts faults = verdict.faults;
-  report::OutcomeCounts operations = verdict.operations;
-  for (const report::CopyResult& copy : verdict.copies) {
-    using Faults = report::FaultCounts;
-    using Outcomes = report::OutcomeCounts;
-    for (const auto count :
-         {&Faults::asked, &Faults::verified, &Faults::healed, &Faults::declined, &Faults::idle})
-      faults.*count += copy.faults.*count;
-    for (const auto count : {&Outcomes::invoked, &Outcomes::ok, &Outcomes::fail, &Outcomes::info,
-                             &Outcomes::open, &Outcomes::mismatch})
-      operations.*count += copy.operations.*count;
-  }
+  const report::FaultCounts faults = report::all_faults(verdict);
   const std::string declined = faults.declined == 0 ? "" : fmt::format(" {} declined,", faults.declined);
   const std::string idle = faults.idle == 0 ? "" : fmt::format(" {} changed nothing,", faults.idle);
-  fmt::print("{}", operations_text(operations));
+  fmt::print("{}", operations_text(report::all_operations(verdict)));
   fmt::print("faults: {} requested, {} took effect,{}{} {} healed; final heal {}\n", faults.asked,
              faults.took_effect(), idle, declined, faults.healed,
              verdict.healed ? "verified" : "NOT verified");

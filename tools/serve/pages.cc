@@ -4,6 +4,7 @@
 #include "controller/report/encode.h"
 #include "controller/report/known_text.h"
 #include "controller/report/page.h"
+#include "controller/store/copy_totals.h"
 #include "controller/store/live.h"
 #include "controller/timeline/wording.h"
 #include "os/percent.h"
@@ -68,9 +69,10 @@ Html row(const RunEntry& entry, bool is_chosen) {
   html += table_cell("Protocol", entry.info ? entry.info->protocol : "");
   html += table_cell("Seed", entry.info ? fmt::format("{}", entry.info->seed) : "");
   html += table_cell("Duration", verdict ? length_words(verdict->length) : "");
-  html += table_cell("Operations", verdict ? count_words(verdict->operations.invoked) : "");
+  html += table_cell("Operations", verdict ? count_words(all_operations(*verdict).invoked) : "");
   html += table_cell(
-      "Faults", verdict ? fmt::format("{} of {}", verdict->faults.took_effect(), verdict->faults.asked) : "");
+      "Faults",
+      verdict ? fmt::format("{} of {}", all_faults(*verdict).took_effect(), all_faults(*verdict).asked) : "");
   // By its id, a row keeps its tick when new runs come above it.
   return markup(R"(<tr data-testid="run" id="run-{}">{}</tr>)",
                 os::percent_encode(entry.id, os::Slash::kKeep), html);

@@ -2,6 +2,7 @@
 
 #include "common/text_parts.h"
 #include "common/user_text.h"
+#include "controller/store/copy_totals.h"
 #include "os/percent.h"
 
 #include <fmt/format.h>
@@ -42,7 +43,7 @@ std::int64_t number_for(const RunEntry& entry, RunOrder order) {
   }
   if (!entry.verdict) return -1;
   if (order == RunOrder::kDuration) return entry.verdict->length.ns();
-  return static_cast<std::int64_t>(entry.verdict->operations.invoked);
+  return static_cast<std::int64_t>(all_operations(*entry.verdict).invoked);
 }
 
 /// The part of the id after the slash for the time, before it for the name.

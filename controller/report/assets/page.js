@@ -54,7 +54,7 @@ function tickText(value, step) {
 /** A page that was sent without its run's folder would have dead links to the files there. */
 function unlinkFilesIfAlone() {
   // A page cannot look for a file, so it goes by the name of its folder.
-  const isInRun = /\/(\d{8}T\d{6}Z[^/]*|latest|current|control)\/[^/]*$/.test(location.pathname);
+  const isInRun = /\/(\d{8}T\d{6}Z[^/]*|latest|current|control|copies\/\d+)\/[^/]*$/.test(location.pathname);
   const links = isInRun ? [] : Array.from(document.querySelectorAll("a[href^='./']"));
   if (links.length === 0) return;
   const texts = links.map((link) => element("span", { class: "unlinked" }, link.textContent ?? ""));
