@@ -2,6 +2,7 @@
 
 #include "common/check.h"
 #include "common/codec.h"
+#include "controller/plan/stand_ins.h"
 #include "controller/store/run_json.h"
 
 #include <fcntl.h>
@@ -67,6 +68,8 @@ void CopyBoard::apply(std::string_view event) {
   switch (kind) {
     case EventKind::kClaim:
       return apply_claim(copy, texts);
+    case EventKind::kCallers:
+      return shares_.callers[texts.at(0)].insert(texts.begin() + 1, texts.end());
     case EventKind::kDismiss:
       if (!counts) state = CopyState::kDismissed;
       return;
@@ -121,8 +124,16 @@ const verdict::CopyRecords& CopyBoard::records() {
   return records_;
 }
 
-void CopyBoard::claim(const std::vector<std::string>& groups) {
+void CopyBoard::claim(const std::vector<std::string>& groups, const Dependencies& connections) {
   post(EventKind::kClaim, shares_.copy, groups);
+  for (const std::string& group : groups) {
+    if (!shares_.is_own(group)) continue;
+    std::vector<std::string> texts = {group};
+    for (const auto& [from, to] : connections) {
+      if (far_component(to) == group) texts.push_back(from);
+    }
+    post(EventKind::kCallers, shares_.copy, texts);
+  }
 }
 
 const RoundShares& CopyBoard::shares() {

@@ -31,7 +31,7 @@ class CopyBoard final : public RoundClaims {
 
   // For a copy.
 
-  void claim(const std::vector<std::string>& groups) override;
+  void claim(const std::vector<std::string>& groups, const Dependencies& connections) override;
   [[nodiscard]] const RoundShares& shares() override;
   void tell(const report::VerdictRecord& record);
   /// Whether each copy that has begun has told its verdict, or is gone.
@@ -42,7 +42,7 @@ class CopyBoard final : public RoundClaims {
                                            const std::function<void()>& keep_alive);
 
  private:
-  enum class EventKind : std::uint8_t { kBegin, kClaim, kDismiss, kLose, kTell };
+  enum class EventKind : std::uint8_t { kBegin, kClaim, kCallers, kDismiss, kLose, kTell };
   enum class CopyState : std::uint8_t { kStarting, kPlaying, kOver, kDismissed };
 
   void post(EventKind kind, std::uint32_t copy, const std::vector<std::string>& texts = {});

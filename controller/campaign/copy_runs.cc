@@ -51,8 +51,12 @@ class CopyRun final : public ForwardingObserver {
   std::optional<ChildRun> child;
 };
 
-Status move_folder(const fs::path& from, const fs::path& to) {
+Status move_path(const fs::path& from, const fs::path& to) {
   return ::rename(from.c_str(), to.c_str()) == 0 ? Status() : os::path_error("move", from, errno);
+}
+
+Status release_verdict(const fs::path& run) {
+  return move_path(run / report::file_names::kHeldVerdict, run / report::file_names::kVerdict);
 }
 
 /// The run's folder becomes that of `leader`, with the first copy's below it.
@@ -64,7 +68,7 @@ Status change_places(const fs::path& run, std::uint32_t leader) {
                                                                {run, report::copy_folder(draft, 1)},
                                                                {draft, run}}};
   for (const auto& [from, to] : moves) {
-    if (Status moved = move_folder(from, to); !moved.ok()) return moved;
+    if (Status moved = move_path(from, to); !moved.ok()) return moved;
   }
   return {};
 }
@@ -155,10 +159,12 @@ class CopyRuns {
   /// A start takes far more of the machine than the load, so only one copy starts at a time.
   bool wants_copy() {
     const auto count = static_cast<std::uint32_t>(copies_.size());
-    if (!may_start_ || !needs_ || !copies_.back().phase || interrupted()) return false;
+    if (!may_start_ || copies_.front().phase < RunPhase::kLoad || !copies_.back().phase || interrupted())
+      return false;
     const RoundShares& shares = board_.shares();
     if (!shares.players.empty() && shares.unclaimed().empty()) return false;
     if (options_.copies != 0) return count < options_.copies;
+    if (!needs_) return false;
     // It would be ready only when the others have played its rounds.
     if (copies_.front().left.value_or(Duration()) < start_length_ * 3 / 2) return false;
     return has_room_for_copy(*needs_, count, cores_, os::available_memory());
@@ -182,23 +188,35 @@ class CopyRuns {
     }
     fs::remove(run / report::file_names::kCopies, ignored);
     if (Status changed = leader == 1 ? Status() : change_places(run, leader); !changed.ok()) return changed;
-    const auto release = [](const fs::path& folder) {
-      return move_folder(folder / report::file_names::kHeldVerdict, folder / report::file_names::kVerdict);
-    };
-    // Ignored: a copy without a verdict has none to release, and the run's verdict says so.
-    for (std::uint32_t number = 1; number <= copies_.size(); ++number)
-      static_cast<void>(release(report::copy_folder(run, number)).ok());
-    return release(run);
+    static_cast<void>(release_other_verdicts(run));  // Ignored: the run's report links to them.
+    return release_verdict(run);
+  }
+
+  /// Returns a sentence for each, to append to an error.
+  [[nodiscard]] std::string release_other_verdicts(const fs::path& run) const {
+    std::string released;
+    for (std::uint32_t number = 1; number <= copies_.size(); ++number) {
+      const fs::path folder = report::copy_folder(run, number);
+      if (release_verdict(folder).ok())
+        released += fmt::format(". Copy {} has a verdict, in {}", number,
+                                (folder / report::file_names::kReport).string());
+    }
+    return released;
+  }
+
+  [[nodiscard]] Error without_verdict(const Error& error) const {
+    return {error.code, error.message + release_other_verdicts(copies_.front().folder)};
   }
 
   Result<RunResult> conclude() {
-    if (Result<RunResult> first = copies_.front().child->outcome(); !first.ok()) return first;
+    if (Result<RunResult> first = copies_.front().child->outcome(); !first.ok())
+      return without_verdict(first.error());
     const std::uint32_t leader = verdict::leading_copy(board_.records());
     Result<RunResult> result = copies_[leader - 1].child->outcome();
     const std::uint64_t events = copies_[leader - 1].child->events();
     // Each child closes its work folder as it ends, so the folder must not have moved yet.
     for (CopyRun& copy : copies_) copy.child.reset();
-    if (!result.ok()) return result;
+    if (!result.ok()) return without_verdict(result.error());
     result->directory = copies_.front().folder;
     if (Status arranged = arrange(result->directory, leader); !arranged.ok()) return arranged.error();
     signals_.reset();
@@ -229,6 +247,8 @@ const char* obstacle_to_copies(const CampaignOptions& options) {
   if (!deals_rounds(plan)) return "a plan whose random faults have `dependencies: true`, as the default plan";
   if (plan.stop_at_violation || plan.rounds_repeat > 1)
     return "a run that plays each round once, without --tries, --inspect and --stop-at-violation";
+  if (plan.random_faults->outage > Duration() && !plan.random_faults->overtime)
+    return "a run without a time limit of your own, because no copy would keep time for the long outages";
   if (plan.expect_limits != LimitsPlan())
     return "a plan without limits on latency or metrics, because the copies would slow each other down";
   if (plan.expect_faults > Plan().expect_faults || plan.expect_operations > Plan().expect_operations)

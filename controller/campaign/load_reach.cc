@@ -101,6 +101,8 @@ std::string LoadReach::text(const std::vector<report::ComponentInfo>& components
   }
   for (const auto& stand_in : stand_ins_of(options_.plan))
     (called.contains(stand_in.first) ? reached : others).push_back(stand_in.first);
+  // The marks have shown where the writes go.
+  if (!reached.empty() && counts_marks(options_.plan)) return {};
   if (!reached.empty())
     return fmt::format("connections led from the entry to {}{}{}{}", fmt::join(reached, ", "),
                        others.empty() ? "" : ". None was seen to ", fmt::join(others, ", "),

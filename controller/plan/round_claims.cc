@@ -16,8 +16,11 @@ bool RoundShares::is_own(const std::string& group) const {
   return is_alone || (found != players.end() && found->second == copy);
 }
 
-bool RoundShares::is_own_or_unoffered(const std::string& group) const {
-  return is_own(group) || (copy == 1 && !players.contains(group));
+bool RoundShares::answers_for(const std::string& component, const std::string& caller) const {
+  if (is_own(component)) return true;
+  if (!players.contains(component)) return copy == 1;
+  const auto known = callers.find(component);
+  return !caller.empty() && known != callers.end() && !known->second.contains(caller);
 }
 
 std::vector<std::string> RoundShares::unclaimed() const {

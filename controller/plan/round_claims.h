@@ -2,10 +2,11 @@
 // How several private copies of an application share the rounds of one plan. The rounds come in groups, and
 // each group is played by the copy that claims it first.
 
-#include "nemesis/faults/fault.h"
+#include "controller/plan/components.h"
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,10 +23,13 @@ struct RoundShares {
   bool is_alone = false;     ///< No other copy will ever play.
   /// The groups that any copy has offered, with the copy that plays each. 0: nobody has claimed it yet.
   std::map<std::string, std::uint32_t> players = {};
+  /// For each claimed group, the components that its copy had seen connect to it.
+  std::map<std::string, std::set<std::string>> callers = {};
 
   [[nodiscard]] bool is_own(const std::string& group) const;
-  /// Whether the first copy must answer for it, because no other copy can know of it.
-  [[nodiscard]] bool is_own_or_unoffered(const std::string& group) const;
+  /// Whether this copy must say so if that component, or the connection from `caller` to it, has met no
+  /// fault. It must for its own groups, and for what no other copy knows of.
+  [[nodiscard]] bool answers_for(const std::string& component, const std::string& caller) const;
   /// The groups that still wait for a copy.
   [[nodiscard]] std::vector<std::string> unclaimed() const;
 };
@@ -38,7 +42,7 @@ class RoundClaims {
   virtual ~RoundClaims() = default;
 
   /// Offers these groups to all copies, and claims the first that nobody has, if there is one.
-  virtual void claim(const std::vector<std::string>& groups) = 0;
+  virtual void claim(const std::vector<std::string>& groups, const Dependencies& connections) = 0;
   /// The result is valid until the next call.
   [[nodiscard]] virtual const RoundShares& shares() = 0;
 };

@@ -85,7 +85,8 @@ std::vector<FaultRequest> RandomRounds::own_cards(std::vector<FaultRequest> card
 /// The largest groups come first, so that the copies end at about the same time. The long outages come last,
 /// because their longer limit for the recovery would also cover the next round.
 void RandomRounds::claim_next_group(MonotonicTime now) {
-  if (plan_.claims == nullptr || !untried().empty() || !untried_outages().empty()) return;
+  const bool has_time = round_ == 0 || now + usual_round_length() <= load_limit_;
+  if (plan_.claims == nullptr || (has_time && !untried().empty()) || !untried_outages().empty()) return;
   const Checkup& seen = examiner_.health().learned();
   std::map<std::string, int> sizes;
   for (const FaultRequest& card : chosen_deck(plan_, seen.running, seen.connections))
@@ -93,11 +94,11 @@ void RandomRounds::claim_next_group(MonotonicTime now) {
   for (const FaultRequest& card : chosen_outages(plan_, seen.running, seen.connections))
     sizes[group_of_round(card, true)] = 0;
   // A copy that began later may still have the time for them.
-  if (round_ > 0 && now + usual_round_length() > load_limit_)
+  if (!has_time)
     std::erase_if(sizes, [&](const auto& group) { return group.second > 0 || !random_.overtime; });
   auto groups = sizes | std::views::keys | std::ranges::to<std::vector>();
   std::ranges::stable_sort(groups, std::greater(), [&](const std::string& group) { return sizes.at(group); });
-  plan_.claims->claim(groups);
+  plan_.claims->claim(groups, seen.connections);
 }
 
 bool RandomRounds::may_restart() const {

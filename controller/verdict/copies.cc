@@ -1,6 +1,7 @@
 #include "controller/verdict/copies.h"
 
 #include "common/check.h"
+#include "controller/plan/plan.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,9 +21,9 @@ constexpr std::string_view kOtherCopies = "other-copies";
 
 /// These say that something never happened. One copy in which it did is enough for the run.
 bool needs_all_copies(std::string_view code) {
-  constexpr std::array<std::string_view, 7> kCodes = {
-      "no-round-passed", "too-few-faults", "fault-without-effect", VacuousReason::kTooFewOperations,
-      "no-faults",       "longer-faults",  "no-failover"};
+  constexpr std::array<std::string_view, 6> kCodes = {"no-round-passed",      "too-few-faults",
+                                                      "fault-without-effect", "no-faults",
+                                                      "longer-faults",        "no-failover"};
   return std::ranges::contains(kCodes, code);
 }
 
@@ -75,7 +76,16 @@ class Join {
                                [&](const auto& record) { return !record.ok() || holds(*record); });
   }
 
+  /// A plan that expects more operations than the default has only one copy.
+  [[nodiscard]] bool has_enough_operations() const {
+    std::uint64_t ok = 0;
+    for (const Result<VerdictRecord>& record : records_ | std::views::values)
+      ok += record.ok() ? record->operations.ok : 0;
+    return ok >= Plan().expect_operations;
+  }
+
   [[nodiscard]] bool holds_for_run(const VacuousReason& reason) const {
+    if (reason.code == VacuousReason::kTooFewOperations) return !has_enough_operations();
     return !needs_all_copies(reason.code) || all_judged([&](const VerdictRecord& record) {
       return std::ranges::contains(record.vacuous, reason.code, &VacuousReason::code);
     });
@@ -96,8 +106,8 @@ class Join {
     run_.healed = run_.healed && other.healed;
     for (const VacuousReason& reason : other.vacuous) {
       const VacuousReason named(reason.code, fmt::format("in copy {}, {}", number, reason.text));
-      if (!needs_all_copies(reason.code) && !std::ranges::contains(run_.vacuous, reason) &&
-          !std::ranges::contains(run_.vacuous, named))
+      if (!needs_all_copies(reason.code) && holds_for_run(reason) &&
+          !std::ranges::contains(run_.vacuous, reason) && !std::ranges::contains(run_.vacuous, named))
         run_.vacuous.push_back(named);
     }
     for (const Unchecked& entry : other.unchecked) {

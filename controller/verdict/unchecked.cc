@@ -71,7 +71,8 @@ void add_spared_parts(const Plan& plan, const report::RunInfo& info, const std::
   std::vector<std::string> spared_ends;
   for (const report::ApplicationPart& part : parts) {
     const std::string group = part.to.empty() ? part.component->name : far_component(part.to);
-    if (plan.claims != nullptr && !plan.claims->shares().is_own_or_unoffered(group)) continue;
+    const std::string caller = part.to.empty() ? "" : part.component->name;
+    if (plan.claims != nullptr && !plan.claims->shares().answers_for(group, caller)) continue;
     if (part.faults.empty()) (ends.contains(part.name()) ? spared_ends : spared).push_back(part.name());
   }
   if (!spared_ends.empty())

@@ -11,13 +11,13 @@ from shop import ORDEAL, disagreements, wait_for
 
 PLAN = """\
 version: 1
-time_limit: 5m
 load: {rate: 3}
 expect: {operations: 3, recovery: 10s}
 faults:
-  random: {kinds: [kill, pause], targets: [one], dependencies: true, gap: [2s, 2s], duration: [2s, 2s], outage: 4s}
+  random: {kinds: [kill, pause], targets: [one], dependencies: true, gap: [2s, 2s], duration: [2s, 2s], outage: 4s,
+           overtime: true}
 """
-RUN = ["run", "--system", "desk", "--plan", "plan.yaml", "--copies", "2", "--skip", "* cache", "--no-control"]
+RUN = ["run", "--system", "desk", "--plan", "plan.yaml", "--copies", "2", "--skip", "* cache", "--no-control", "--time-limit", "5m"]
 
 
 class Long(DailyUse):
@@ -38,7 +38,8 @@ class Long(DailyUse):
                                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                                  stderr=subprocess.STDOUT))
         self.addCleanup(run.kill)
-        self.assertTrue(any(line.startswith("round 2.1") for line in run.stdout))
+        history = self.folder / "store/latest/copies/2/history.jsonl"
+        wait_for(lambda: history.exists() and "start-" in history.read_text(), "a fault in the second copy")
         return run
 
     def test_two_copies_play_each_round_once_and_have_one_verdict(self):
@@ -60,6 +61,10 @@ class Long(DailyUse):
         own = [each for each in verdict["rounds"] if each["copy"] == verdict["copy"]]
         self.assertIn("failed", [each["outcome"] for each in own], self.said)
         self.assertIn(verdict["headline"].split("the write of ")[1].split()[0], self.stored("history.jsonl"))
+        verdict["copies"][0]["headline"] = "a private row"
+        (self.folder / "store/latest/verdict.json").write_text(json.dumps(verdict))
+        self.assertEqual(self.ordeal("export", "store/latest", "--output", "public").returncode, 0)
+        self.assertNotIn("a private row", (self.folder / "public/report.html").read_text())
 
     def test_an_interrupt_ends_both_with_a_verdict(self):
         run = self.start_both()

@@ -236,6 +236,8 @@ std::string checks_text(const report::VerdictRecord& verdict) {
     const bool told = is_subject && (subject.witness != nullptr ||
                                      verdict.headline.text.find(finding.why) != std::string::npos);
     const std::string& detail = told ? extent : finding.why;
+    // The headline and the table have said all of it.
+    if (finding.checker == kFootprintsChecker && told && detail.empty()) continue;
     // Why a checker gave up is what the user must act on, so it stays whole.
     const bool is_whole = finding.verdict == Verdict::kUnknown;
     out += fmt::format("{}: {}{}{}\n", terminal_text(finding.checker), to_text(finding.verdict),
@@ -268,7 +270,11 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
       out += fmt::format("excused: {}. That does not count, because {}\n", terminal_text(entry.what, 500),
                          terminal_text(entry.why, 500));
   }
-  out += report::unchecked_text(verdict.unchecked);
+  std::vector<Unchecked> unchecked = verdict.unchecked;
+  // Beside a violation, a list of columns would only push it off the screen. The report has that list.
+  if (verdict.exit_code == report::exit_code(report::RunVerdict::kInvalid) && !is_verbose())
+    std::erase_if(unchecked, [](const Unchecked& entry) { return entry.code == "values"; });
+  out += report::unchecked_text(unchecked);
   if (verdict.without_known) out += report::known_words(verdict) + "\n";
   // Not wrapped, because its lines are copied into system.yaml.
   return report::differences_text(verdict.findings) + fit_output(out);

@@ -3,6 +3,7 @@
 #include "common/user_text.h"
 #include "controller/campaign/run_so_far.h"
 #include "controller/plan/member_rules.h"
+#include "controller/plan/round_rules.h"
 #include "controller/report/node_names.h"
 #include "controller/report/round_table.h"
 #include "controller/timeline/wording.h"
@@ -11,6 +12,14 @@
 #include <fmt/format.h>
 
 namespace ordeal::cli {
+namespace {
+
+bool is_uneventful(const report::RoundResult& round) {
+  return round.recovered_in && round.exits.empty() && !round.forced_stop &&
+         report::unsettled_words(round).empty();
+}
+
+}  // namespace
 
 std::string round_line(const report::RoundResult& round, std::optional<Duration> left) {
   const std::string recovery =
@@ -42,6 +51,9 @@ std::vector<std::string> RoundLines::take(const RunProgress& progress) {
     return {"note: the table will have the further rounds, because the history cannot be followed: " +
             so_far.error().message};
   std::vector<std::string> lines;
+  // An application's whole plan has dozens of rounds, and the few that matter would scroll away.
+  const bool is_brief =
+      deals_rounds(plan_) && plan_.random_faults->overtime && plan_.random_faults->only.empty();
   // A change of members that is just beginning may turn out to belong to the round before.
   const auto held_back = [&]() -> std::size_t {
     return is_last ? 0 : changes_members(plan_) && !so_far->rounds[shown_].recovered_in ? 2 : 1;
@@ -50,6 +62,7 @@ std::vector<std::string> RoundLines::take(const RunProgress& progress) {
        ++shown_) {
     report::RoundResult& round = so_far->rounds[shown_];
     round.copy = copy_;
+    if (is_brief && is_uneventful(round)) continue;
     lines.push_back(report::with_node_names(round_line(round, progress.left), plan_.system.node_names));
   }
   return lines;

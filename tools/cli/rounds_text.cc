@@ -60,9 +60,11 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
         return round.outcome != report::RoundOutcome::kPassed;
       }));
   const bool has_failure = shown.front().outcome == report::RoundOutcome::kFailed;
-  const std::size_t most = is_race       ? kRoundsBesideFailure
-                           : has_failure ? std::clamp(unpassed, kRoundsBesideFailure, kRoundsShownMax)
-                                         : kRoundsShownMax;
+  const std::size_t most =
+      is_race ? kRoundsBesideFailure
+      : has_failure
+          ? std::min(rounds.size() > kRoundsBesideFailure ? unpassed : rounds.size(), kRoundsShownMax)
+          : kRoundsShownMax;
   if (columns && shown.size() > most) shown.resize(most);
   const std::size_t width = columns.value_or(std::string::npos);
   std::vector<TextRow> rows = {report::shown_columns(is_race)};

@@ -86,6 +86,14 @@ Result<MeasuredRun> measure_run(const fs::path& folder) {
     const Result<MeasuredRun> other = measure_run(report::copy_folder(folder, copy.number));
     if (!other.ok()) return other.error();
     run.named.append_range(other->named);
+    for (const Property& property : other->properties) {
+      const auto same = std::ranges::find(run.properties, property.checker, &Property::checker);
+      if (same == run.properties.end()) {
+        run.properties.push_back(property);
+      } else if (property.verdict > same->verdict) {
+        *same = property;
+      }
+    }
   }
   return run;
 }

@@ -142,6 +142,8 @@ class PublicRun {
   void reduce_verdict(report::VerdictRecord& verdict) const {
     for (Finding& finding : verdict.findings) reduce_finding(finding);
     if (!has_logs_) verdict.log_lines.clear();
+    // The export has only the history of the copy that failed, so nothing of the others is reduced.
+    verdict.copies.clear();
     if (has_quotes()) return;
     for (VacuousReason& reason : verdict.vacuous) reason.text = reason.code;
     for (Unchecked& entry : verdict.unchecked) entry.text = entry.code;

@@ -177,7 +177,8 @@ Html verdict_html(const VerdictRecord& verdict) {
   for (const Finding& finding : verdict.findings) {
     reasons += markup("<li>{} {}: {}</li>", tag(to_text(finding.verdict)), finding.checker, finding.why);
   }
-  const OutcomeCounts& ops = verdict.operations;
+  const OutcomeCounts ops = all_operations(verdict);
+  const FaultCounts faults = all_faults(verdict);
   const Html headline =
       verdict.headline.text.empty()
           ? Html()
@@ -188,8 +189,8 @@ Html verdict_html(const VerdictRecord& verdict) {
       definition_html("Operations", count_words(ops.invoked)) + definition_html("ok", count_words(ops.ok)) +
       definition_html("fail", count_words(ops.fail)) +
       definition_html("info", count_words(ops.info + ops.open)) +
-      definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", verdict.faults.asked,
-                                            verdict.faults.took_effect(), verdict.faults.healed)) +
+      definition_html("Faults", fmt::format("{} requested, {} took effect, {} healed", faults.asked,
+                                            faults.took_effect(), faults.healed)) +
       definition_html("Exit code", fmt::format("{}", verdict.exit_code));
   return markup(R"({}{}<dl class="identity">{}</dl><ul>{}</ul>)", headline,
                 known.empty() ? Html() : markup(R"(<p class="notice">{}</p>)", known), figures, reasons);
@@ -260,7 +261,8 @@ std::string metric(std::string_view name, std::string_view help) {
 
 std::string last_run_metrics(const RunEntry& entry) {
   const VerdictRecord& verdict = *entry.verdict;
-  const OutcomeCounts& ops = verdict.operations;
+  const OutcomeCounts ops = all_operations(verdict);
+  const FaultCounts faults = all_faults(verdict);
   std::string out = metric("ordeal_last_run_info", "The newest finished run.");
   out += fmt::format("ordeal_last_run_info{{run=\"{}\",verdict=\"{}\"}} 1\n", label_value(entry.id),
                      to_text(verdict.verdict));
@@ -270,9 +272,8 @@ std::string last_run_metrics(const RunEntry& entry) {
     out += fmt::format("ordeal_last_run_operations{{outcome=\"{}\"}} {}\n", outcome, count);
   }
   out += metric("ordeal_last_run_faults", "Faults of the newest finished run.");
-  for (const auto& [state, count] : {std::pair{"asked", verdict.faults.asked},
-                                     {"verified", verdict.faults.verified},
-                                     {"healed", verdict.faults.healed}}) {
+  for (const auto& [state, count] :
+       {std::pair{"asked", faults.asked}, {"verified", faults.verified}, {"healed", faults.healed}}) {
     out += fmt::format("ordeal_last_run_faults{{state=\"{}\"}} {}\n", state, count);
   }
   out += metric("ordeal_last_run_duration_seconds", "Length of the newest finished run's history.");

@@ -15,7 +15,6 @@
 namespace ordeal::env {
 namespace {
 
-constexpr Duration kSilentStartMax = seconds(10);
 constexpr Duration kStartNoteInterval = seconds(30);
 /// A single exit is usual for a program that starts before its database.
 constexpr std::int64_t kLoopRestartsMin = 3;
@@ -66,13 +65,11 @@ Status StartWatch::restarted(const std::string& node, std::int64_t restarts, boo
   return {};
 }
 
-void StartWatch::waits(const std::string& node, const std::string& what) {
+void StartWatch::waits(const std::string& node, const std::string& what, Duration silence) {
   const MonotonicTime now = os::monotonic_now();
-  if (now < std::max(began_ + kSilentStartMax, next_word_[node])) return;
-  // Most databases need this long, so only a wait that goes on is worth the lines of the log.
-  const bool is_usual = !std::exchange(has_waited_[node], true);
+  if (now < std::max(began_ + silence, next_word_[node])) return;
   next_word_[node] = now + kStartNoteInterval;
-  say_(is_usual ? what : fmt::format("{}.{}", what, last_words(node)));
+  say_(fmt::format("{}.{}", what, last_words(node)));
 }
 
 }  // namespace ordeal::env

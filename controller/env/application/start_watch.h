@@ -24,7 +24,7 @@ class StartWatch {
   [[nodiscard]] Status restarted(const std::string& node, std::int64_t restarts, bool is_needed);
 
   /// Says `what` if the start has taken long, and again from time to time.
-  void waits(const std::string& node, const std::string& what);
+  void waits(const std::string& node, const std::string& what, Duration silence = seconds(10));
 
  private:
   [[nodiscard]] std::string last_words(const std::string& node) const;
@@ -34,8 +34,7 @@ class StartWatch {
   MonotonicTime began_;
   std::map<std::string, MonotonicTime> next_word_;  ///< on each node
   std::map<std::string, std::int64_t> restarts_;    ///< at the latest look
-  std::map<std::string, bool> has_waited_;
-  std::set<std::string> looping_;  ///< the user knows of these
+  std::set<std::string> looping_;                   ///< the user knows of these
 };
 
 }  // namespace ordeal::env

@@ -32,7 +32,7 @@ class DealtClaims final : public RoundClaims {
   explicit DealtClaims(std::uint32_t copy) {
     shares_ = {copy, 3, false, {{"web", 1}, {"db", 2}, {"worker", 3}, {"long kill db", 3}}};
   }
-  void claim(const std::vector<std::string>& /*groups*/) override {}
+  void claim(const std::vector<std::string>& /*groups*/, const Dependencies& /*connections*/) override {}
   const RoundShares& shares() override { return shares_; }
 
  private:
@@ -121,6 +121,11 @@ TEST(Copies, OneThatProvesNothingKeepsTheRunFromPassing) {
   make_vacuous(2, "marks-uncounted");
   EXPECT_EQ(verdict_for_all(records).verdict, RunVerdict::kVacuous);
   records = valid;
+  make_vacuous(1, VacuousReason::kTooFewOperations);
+  EXPECT_EQ(verdict_for_all(records).verdict, RunVerdict::kValid);
+  for (auto& [number, record] : records) record->operations.ok = 20;
+  EXPECT_EQ(verdict_for_all(records).verdict, RunVerdict::kVacuous);
+  records = valid;
   make_vacuous(2, "no-round-passed");
   EXPECT_EQ(verdict_for_all(records).verdict, RunVerdict::kValid);
   make_vacuous(1, "no-round-passed");
@@ -143,7 +148,7 @@ TEST(Copies, AKnownSymptomOfOneHidesNothingOfAnother) {
 
 TEST(CopyBoard, AFirstCopyWithoutCompanyPlaysEverything) {
   campaign::CopyBoard board;
-  board.claim({"db", "web"});
+  board.claim({"db", "web"}, {{"web", "db"}});
   EXPECT_TRUE(board.shares().is_own("web"));
   EXPECT_THAT(board.shares().unclaimed(), IsEmpty());
   EXPECT_EQ(board.begin_copy(), std::nullopt);
@@ -152,12 +157,14 @@ TEST(CopyBoard, AFirstCopyWithoutCompanyPlaysEverything) {
 TEST(CopyBoard, OnlyACopyThatHasClaimedRoundsCounts) {
   campaign::CopyBoard board;
   ASSERT_EQ(board.begin_copy(), 2);
-  board.claim({"db", "web"});
+  board.claim({"db", "web"}, {{"web", "db"}});
   EXPECT_THAT(board.shares().unclaimed(), ElementsAre("web"));
   EXPECT_FALSE(board.dismiss(2));
   ASSERT_EQ(board.begin_copy(), 3);
+  EXPECT_FALSE(board.shares().answers_for("db", "web"));
+  EXPECT_TRUE(board.shares().answers_for("db", "cron"));
   EXPECT_TRUE(board.dismiss(3));
-  board.claim({"db", "web"});
+  board.claim({"db", "web"}, {{"web", "db"}});
   EXPECT_THAT(board.shares().unclaimed(), ElementsAre("web"));
   board.lose(3, "stopped");
   board.lose(2, "killed");

@@ -62,7 +62,7 @@ TEST(RoundsOutput, OfHundredsOnlyTheWorstAreShown) {
   std::vector rounds(300, report::sample_rounds().front());
   rounds.back() = report::sample_rounds().back();
   EXPECT_THAT(rounds_text(rounds, 110), HasSubstr("kill <redis>"));
-  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 9);
+  EXPECT_EQ(std::ranges::count(rounds_text(rounds, 110), '\n'), 5);
   EXPECT_EQ(std::ranges::count(rounds_text(rounds, std::nullopt), '\n'), 304);
 }
 
