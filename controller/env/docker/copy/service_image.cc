@@ -3,6 +3,7 @@
 #include "common/byte_text.h"
 #include "common/user_text.h"
 #include "controller/env/container/run_owner.h"
+#include "controller/env/print_note.h"
 #include "os/json.h"
 #include "os/percent.h"
 #include "os/process.h"
@@ -22,7 +23,7 @@ Status run_docker(const Engine& engine, const std::vector<std::string>& argument
   std::vector<std::string> command = docker_command(engine);
   command.insert(command.end(), arguments.begin(), arguments.end());
   const std::string shown = terminal_text(what, kShownBytes);
-  std::fprintf(stderr, "Docker is asked to %s\n", shown.c_str());
+  print_note("Docker is asked to " + shown);
   const Result<os::CommandOutput> said = os::run_command(command, input);
   if (!said.ok())
     return Error{ErrorCode::kUnsupported,
