@@ -233,8 +233,9 @@ BrowseResponse Browser::run(const std::vector<std::string>& parts, bool slash_at
   entry->id.insert(0, prefix);
   // A search's page links to folders of a run. The run's page lists their files.
   const bool is_folder = inner.size() == 1 && is_plain_directory(path / inner[0]);
+  const bool is_in_copy = inner.size() == 3 && inner[0] == file_names::kCopies;
   if (!inner.empty() && !(kept > 0 && is_folder))
-    return file(path, inner, inner.size() == 1 && is_page_of_run(inner[0]));
+    return file(path, inner, (inner.size() == 1 || is_in_copy) && is_page_of_run(inner.back()));
   // Links on the page and in the report are relative to the run's directory.
   if (!slash_at_end || is_folder)
     return redirect("/runs/" + os::percent_encode(entry->id, os::Slash::kKeep) + "/");
