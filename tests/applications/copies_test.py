@@ -14,10 +14,17 @@ version: 1
 load: {rate: 3}
 expect: {operations: 3, recovery: 10s}
 faults:
-  random: {kinds: [kill, pause], targets: [one], dependencies: true, gap: [2s, 2s], duration: [2s, 2s], outage: 4s,
-           overtime: true}
+  random:
+    kinds: [kill, pause]
+    targets: [one]
+    dependencies: true
+    gap: [2s, 2s]
+    duration: [2s, 2s]
+    outage: 4s
+    overtime: true
 """
-RUN = ["run", "--system", "desk", "--plan", "plan.yaml", "--copies", "2", "--skip", "* cache", "--no-control", "--time-limit", "5m"]
+RUN = ["run", "--system", "desk", "--plan", "plan.yaml", "--copies", "2",
+       "--skip", "* cache", "--no-control", "--time-limit", "5m"]
 
 
 class Long(DailyUse):
@@ -46,8 +53,8 @@ class Long(DailyUse):
         verdict = self.play(0)
         names = [each["name"] for each in verdict["rounds"]]
         self.assertEqual(len(names), len(set(names)), self.said)
-        self.assertLessEqual({f"{fault} {part}" for fault in ("kill", "pause") for part in ("web", "worker", "db")},
-                             set(names), self.said)
+        planned = {f"{fault} {part}" for fault in ("kill", "pause") for part in ("web", "worker", "db")}
+        self.assertLessEqual(planned, set(names), self.said)
         self.assertEqual({each["copy"] for each in verdict["rounds"]}, {1, 2}, self.said)
         other = verdict["copies"][0]["number"]
         self.assertIn(f"copies/{other}/report.html", self.stored("report.html"))
