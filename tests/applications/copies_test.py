@@ -9,6 +9,7 @@ import test_main
 from daily_use_test import DailyUse
 from shop import ORDEAL, disagreements, wait_for
 
+# The rounds last so long that the second copy is up before the first has played them all.
 PLAN = """\
 version: 1
 load: {rate: 3}
@@ -18,9 +19,9 @@ faults:
     kinds: [kill, pause]
     targets: [one]
     dependencies: true
-    gap: [2s, 2s]
-    duration: [2s, 2s]
-    outage: 4s
+    gap: [6s, 6s]
+    duration: [8s, 8s]
+    outage: 9s
     overtime: true
 """
 RUN = ["run", "--system", "desk", "--plan", "plan.yaml", "--copies", "2",
