@@ -4,6 +4,7 @@
 #include "controller/campaign/private_run.h"
 #include "controller/env/doctor.h"
 #include "controller/env/places.h"
+#include "controller/plan/protocol_rules.h"
 #include "controller/plan/stand_ins.h"
 #include "controller/plan/system_kind.h"
 #include "controller/store/dead_runs.h"

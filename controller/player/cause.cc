@@ -98,7 +98,7 @@ std::string tell_cause(const Plan& plan, const sim::SimOptions& how, const sim::
                        const std::vector<report::LeaderInterval>& leaders) {
   const std::string& headline = verdict.headline.text;
   if (!known.bad() || headline.empty() || report::faults_of(history).empty()) return headline;
-  const std::string untested = headline + " Whether it needs these faults was not tested.";
+  std::string untested = headline + " Whether it needs these faults was not tested.";
   const Trials trials(how, known);
   const Duration load_start = start_of_load(known);
   const std::optional<Plan> tried =

@@ -208,6 +208,7 @@ class Camera final : public sim::Spectator {
   void look_at(MonotonicTime at, const std::string& name, const sim::Node& node) {
     using View = kv::StateView;
     std::vector<Bytes> keys;
+    keys.reserve(keys_.size());
     for (const auto& [key, used] : keys_) keys.push_back(key);
     const Now now = node.clock().read(at);
     std::vector<View> views = kv::view_of(node.protocol(), {now, node.storage().view(), keys, focus_.entry});

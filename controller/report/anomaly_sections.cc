@@ -33,6 +33,7 @@ Html anomaly_table_html(const Finding& finding) {
 
 Html replica_table_html(const LostWrites& counts) {
   std::vector<Cells> rows;
+  rows.reserve(counts.replicas.size());
   for (const ReplicaLoss& replica : counts.replicas)
     rows.push_back(
         {replica.node, share_words(replica.missing, replica.acknowledged), missing_words(replica)});

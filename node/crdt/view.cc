@@ -13,7 +13,7 @@ namespace {
 std::string record_text(std::string_view bytes) {
   Decoder in(bytes);
   const Record record = decode_record(in);
-  const std::string value = kv::stored_text(record.value());
+  std::string value = kv::stored_text(record.value());
   if (!std::ranges::contains(record.entries(), EntryKind::kRegister, &Entry::kind)) return value;
   return fmt::format("{} at {}", record.holds(EntryKind::kRegister) ? value : "deleted",
                      stamp_text(Stamp(record.version().value())));

@@ -73,7 +73,9 @@ std::string rounds_text(const std::vector<report::RoundResult>& rounds, std::opt
   std::string out = text_table(rows, width);
   std::string counts = report::round_counts_words(rounds);
   if (shown.size() < rounds.size())
-    counts += fmt::format(". These are the worst {}. --verbose and the report show all", shown.size());
+    counts += fmt::format(
+        ". {}. --verbose and the report show all",
+        shown.size() == 1 ? "This is the worst" : fmt::format("These are the worst {}", shown.size()));
   out += wrap_line(counts, width, 2) + '\n';
   for (const std::string& line : reason_lines(shown, columns.has_value()))
     out += wrap_line("  " + line, width, 4) + '\n';

@@ -117,7 +117,10 @@ Point Catalogue::key_of(Point point) const {
 void Catalogue::add_sighting(const Record& record, const Sighting& sighting) {
   Point point = sighting.point;
   // Bytes that only look like words make a send that nobody sees again.
-  if (point.call.is_send() && (sends_[point] += sighting.calls) <= kRareSendsMax) point.call.follows.clear();
+  if (point.call.is_send()) {
+    sends_[point] += sighting.calls;
+    if (sends_[point] <= kRareSendsMax) point.call.follows.clear();
+  }
   const auto [found, is_new] = entries_.try_emplace(key_of(std::move(point)));
   Entry& entry = found->second;
   if (is_new) entry.found_after = took_;

@@ -26,6 +26,7 @@ std::string time_words(Duration time) {
 std::string Summary::text() const {
   if (!rechecked.empty()) {
     std::vector<std::string> counts;
+    counts.reserve(rechecked.size());
     for (const auto& [result, count] : rechecked)
       counts.push_back(fmt::format("{} {}", count, to_text(result)));
     return fmt::format("Problems rechecked in {} and {}: {}.", time_words(time), plural(runs, "run"),

@@ -57,7 +57,8 @@ std::size_t kept_store_length(const fs::path& root, std::span<const std::string>
   if (path.size() < kLength + 2 || path[0] != kSearches || path[kLength - 1] != "kept") return 0;
   fs::path store = root;
   for (const std::string& part : path.first(kLength)) {
-    if (!is_plain_directory(store /= part)) return 0;
+    store /= part;
+    if (!is_plain_directory(store)) return 0;
   }
   return kLength;
 }

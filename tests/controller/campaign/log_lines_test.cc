@@ -42,7 +42,7 @@ TEST(LogLines, TheLastWordsOfACrashComeBeforeEarlierWarnings) {
     RoundLogs times(logs, {"web-1"});
     for (const char* part : {"lock", "system", "schema", "data"})
       log << "WARN: [" << part << "] Error: connect ECONNREFUSED\n";
-    log << end << "\napp exited unexpectedly with exit code 1" << std::endl;
+    log << end << "\napp exited unexpectedly with exit code 1" << '\n' << std::flush;
     times.note_sizes(seconds(5));
     times.count_lines();
     std::ofstream(logs.parent_path() / kLogLinesFile) << times.print_times();
@@ -70,13 +70,13 @@ TEST(LogLines, ALineCountsByItsTimeAndItsAbsenceFromTheBaseline) {
   const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
   std::filesystem::create_directories(logs);
   std::ofstream log(logs / "node-db-1.log");
-  log << "error: checksums are disabled" << std::endl;
+  log << "error: checksums are disabled" << '\n' << std::flush;
   RoundLogs times(logs, {"db-1"});
   for (const auto& [second, line] : {std::pair(5, "warning: an earlier round"),
                                      {11, "error: checksums are disabled"},
                                      {12, "Connection to broker lost"},
                                      {25, "panic in a later round"}}) {
-    log << line << std::endl;
+    log << line << '\n' << std::flush;
     times.note_sizes(seconds(second));
   }
   times.count_lines();
@@ -93,7 +93,7 @@ TEST(TimedLines, ALongLogKeepsItsRareLinesAndThoseOfTheFocus) {
   const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
   std::filesystem::create_directories(logs);
   std::ofstream log(logs / "node-db-1.log");
-  log << "generated password" << std::endl;
+  log << "generated password" << '\n' << std::flush;
   const WallTime zero(1'795'600'000'000'000'000);
   RoundLogs times(logs, {"web-1", "db-1"}, zero);
   for (int second = 1; second <= 50; ++second) {
@@ -101,7 +101,7 @@ TEST(TimedLines, ALongLogKeepsItsRareLinesAndThoseOfTheFocus) {
     log.flush();
     times.note_sizes(seconds(second));
   }
-  log << "stopped" << std::endl;
+  log << "stopped" << '\n' << std::flush;
   times.count_lines();
   std::ofstream(logs.parent_path() / kLogLinesFile) << times.print_times();
 

@@ -171,7 +171,7 @@ TEST(RoundsOutput, MarkupStaysTextInTheSummaryAndTheReport) {
   for (const char* part : {"<b>", ">|", "[a]", "http:", "`c`", "*d*", "@e", "\n# f"})
     EXPECT_THAT(summary, Not(HasSubstr(part)));
   EXPECT_THAT(report::render_report(input).value(), Not(HasSubstr("<b>|")));
-  EXPECT_THAT(report::render_report_so_far(input, "").value(), Not(HasSubstr("<b>|")));
+  EXPECT_THAT(report::render_report_so_far(input, {}).value(), Not(HasSubstr("<b>|")));
 }
 
 TEST(RoundsOutput, JunitCanFollowARoundByItsName) {
