@@ -22,6 +22,19 @@ namespace {
 constexpr Duration kControlSpareTime = seconds(2);
 constexpr std::uint64_t kControlSpareWrites = 16;
 
+/// When a control would show a symptom that began at `began` and showed at `shown`. If later writes came
+/// right, no quota or page was full. So its cause cannot be older than Ordeal's latest restart of all nodes.
+Duration time_in_control(const RoundFacts& facts, const Footprints& footprints, Duration began,
+                         Duration shown) {
+  const std::int64_t right = footprints.right_example();
+  if (right == 0 || footprints.write(right).began <= shown) return shown;
+  Duration skipped;
+  for (const report::TimeBounds& restart : restart_times(facts)) {
+    if (restart.latest <= began) skipped = std::max(skipped, restart.earliest - load_phase(facts.info)->from);
+  }
+  return shown - skipped;
+}
+
 /// When each kind of wrong write first showed. A range of the oldest writes is a kind of its own, and so is
 /// one of the newest.
 void add_wrong_write_times(const RoundFacts& facts, Footprints footprints, std::vector<Duration>& times) {
@@ -36,15 +49,17 @@ void add_wrong_write_times(const RoundFacts& facts, Footprints footprints, std::
     const bool never_came = !wrong.last_seen && wrong.defect != Footprints::Defect::kDoubled;
     // A cleanup that runs by the clock comes at another moment of the control.
     const Duration phase = is_old && has_window ? facts.plan.expect_recovery * 2 : Duration();
-    first.try_emplace({footprints.counts_of(wrong.number), is_old},
-                      never_came ? wrong.from : wrong.to + phase);
+    const auto [kind, is_new] = first.try_emplace({footprints.counts_of(wrong.number), is_old});
+    if (is_new)
+      kind->second = time_in_control(facts, footprints, footprints.write(wrong.number).began,
+                                     never_came ? wrong.from : wrong.to + phase);
   }
   for (const auto& [kind, time] : first) times.push_back(time);
   if (!first.empty() && footprints.count_pending(Duration(INT64_MAX)) > 0)
     times.push_back(footprints.pending_since());
 }
 
-void add_outage_times(const RoundFacts& facts, const Decision& decision, bool is_stated,
+void add_outage_times(const RoundFacts& facts, const Decision& decision, const Footprints& footprints,
                       std::vector<Duration>& times) {
   for (const Finding& finding : decision.findings) {
     for (const Witness& witness : finding.witnesses) {
@@ -56,7 +71,8 @@ void add_outage_times(const RoundFacts& facts, const Decision& decision, bool is
   // Otherwise a busy machine would be blamed for a rate limit or a full page, in every run.
   for (const Duration from : decision.stalled) times.push_back(from + facts.plan.expect_recovery);
   for (const std::size_t line : nemesis_lines(facts.history, kWorkStalled)) {
-    if (!is_stated) times.emplace_back(detail_number(facts.history.op(line).value, "since"));
+    const Duration since(detail_number(facts.history.op(line).value, "since"));
+    if (!footprints.is_stated()) times.push_back(time_in_control(facts, footprints, since, since));
   }
 }
 
@@ -100,7 +116,7 @@ std::vector<Duration> command_symptom_times(const RoundFacts& facts, const Footp
   if (facts.history.find_name(kMarksSettled) && !footprints.is_stated())
     add_wrong_write_times(facts, footprints, times);
   // A crash explains an outage, and is invalid by itself.
-  if (crashes(facts.history).empty()) add_outage_times(facts, decision, footprints.is_stated(), times);
+  if (crashes(facts.history).empty()) add_outage_times(facts, decision, footprints, times);
   return times;
 }
 

@@ -2,9 +2,12 @@
 
 #include "controller/verdict/copies.h"
 
+#include "checkers/detail_members.h"
 #include "controller/campaign/copy_board.h"
 #include "controller/campaign/copy_runs.h"
+#include "controller/report/round_table.h"
 #include "controller/store/run_json.h"
+#include "controller/verdict/commands/control.h"
 #include "tests/controller/verdict/model_shop.h"
 #include "tests/controller/verdict/virtual_run.h"
 
@@ -181,6 +184,19 @@ TEST(Copies, NeedRoomOnTheProcessorsAndInMemory) {
   EXPECT_FALSE(campaign::has_room_for_copy({0.15, kGiB}, 4, 2, 8 * kGiB));
   EXPECT_FALSE(campaign::has_room_for_copy({0.5, kGiB}, 1, 16, 8 * kGiB));
   EXPECT_FALSE(campaign::has_room_for_copy({0.1, 6 * kGiB}, 1, 16, 8 * kGiB));
+}
+
+TEST(Control, NeedNotLastAsLongAsTheRunIfRestartsHaveCuredItsStalls) {
+  ShopScenario scenario = shop_with_all_rounds(Trait::kWorkerStops);
+  ModelShop shop(scenario);
+  ModelShop fresh(scenario);
+  const campaign::RunResult run = run_model(scenario, 1, shop, &fresh);
+  const std::vector<report::RoundResult> failed = report::first_failures(run.verdict.rounds);
+  ASSERT_GE(failed.size(), 2);
+  const Duration last_failure = std::ranges::max(failed, {}, &report::RoundResult::began).began;
+  const Duration length(detail_number(verdict::control_of(run.history).value().value, "length_ns"));
+  EXPECT_LT(length, last_failure);
+  EXPECT_EQ(run.verdict.exit_code, 1);
 }
 
 TEST(FinalWait, ALongOutageGivesNoMoreTimeToWritesThatWereLostLongBefore) {
