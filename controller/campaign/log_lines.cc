@@ -87,8 +87,7 @@ void read_log(const std::filesystem::path& file, NodeId node, const LineTimes& t
     // What a node says when it is stopped comes after the last note.
     const auto at =
         times.empty() ? std::nullopt : std::optional(reached == times.end() ? kAfterTheRun : reached->second);
-    // A power loss may leave zeros in a log.
-    std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
+    clean_log_line(line);
     if (at.value_or(from) < from || !is_worth_quoting(line)) continue;
     std::string shape = line_shape(line);
     if (seen.size() == kShapesPerLogMax && !seen.contains(shape)) continue;
@@ -137,13 +136,26 @@ std::optional<report::CrashName> name_crash(const std::filesystem::path& file, c
     const Duration at = reached == times.end() ? crashed + kLateNote : reached->second;
     if (!times.empty() && at > crashed + kLogDelay && (at > crashed + kLateNote || stack.name(by_signal)))
       break;
-    std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
+    clean_log_line(line);
     if (at >= crashed - kTimeToPrint && !env::is_supervisor_line(line)) stack.read(line);
   }
   return stack.name(by_signal);
 }
 
 }  // namespace
+
+void clean_log_line(std::string& line) {
+  // A power loss may leave zeros in a log.
+  std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
+  for (std::size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
+    const std::size_t end = line.find_first_not_of("0123456789;", at + 2);
+    if (end != std::string::npos && line[end] == 'm') {
+      line.erase(at, end + 1 - at);
+    } else {
+      ++at;
+    }
+  }
+}
 
 std::string line_shape(std::string_view line) {
   std::string shape;

@@ -20,6 +20,8 @@ inline constexpr const char* kLogLinesFile = "log-lines.jsonl";
 /// A line is dated at most this much after it was written.
 inline constexpr Duration kLogDelay = milliseconds(500);
 
+/// Removes zeros, carriage returns and the codes for colours.
+void clean_log_line(std::string& line);
 [[nodiscard]] std::string line_shape(std::string_view line);
 
 /// The logs of the nodes' own programs in a run's folder of logs.

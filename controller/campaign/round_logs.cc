@@ -4,6 +4,7 @@
 #include "checkers/formats/json_text.h"
 #include "common/byte_text.h"
 #include "controller/campaign/log_lines.h"
+#include "controller/env/credentials.h"
 #include "controller/timeline/faults.h"
 #include "controller/timeline/wording.h"
 
@@ -13,6 +14,7 @@
 #include <algorithm>
 #include <fstream>
 #include <limits>
+#include <ranges>
 
 namespace ordeal::campaign {
 namespace {
@@ -26,9 +28,22 @@ constexpr int kExcerptRepeatsMax = 3;
 constexpr std::size_t kTimedLinesMax = 8000;
 constexpr Duration kAroundFocus = milliseconds(600);
 
+/// A program that restarts may announce a password that it has made up, in prose that the store's masks take
+/// for harmless. A report is often sent without its run, so it shows less than the log.
+std::string without_announced_credentials(std::string_view line) {
+  std::string shown;
+  bool follows_name = false;
+  for (const auto piece : std::views::split(line, ' ')) {
+    const std::string_view word(piece);
+    shown.append(follows_name && env::looks_random(word) ? env::kSecretMask : word).push_back(' ');
+    follows_name = follows_name || env::names_credential(word);
+  }
+  return shown.substr(0, shown.size() - 1);
+}
+
 std::string shown_line(std::string line) {
-  std::erase_if(line, [](char c) { return c == '\0' || c == '\r'; });
-  return report::clip(printable(line), kExcerptColumnsMax);
+  clean_log_line(line);
+  return report::clip(printable(without_announced_credentials(line)), kExcerptColumnsMax);
 }
 
 /// Reads on to line `last`, and quotes what follows line `first`. `number` counts the lines that were read.

@@ -88,6 +88,30 @@ TEST(LogLines, ALineCountsByItsTimeAndItsAbsenceFromTheBaseline) {
   EXPECT_EQ(lines.front().at, seconds(12));
 }
 
+TEST(LogLines, LoseTheirColoursAndKeepOtherEscapes) {
+  std::string line = "\x1b[1;31mdenied\x1b[39m \x1b[2J\r";
+  clean_log_line(line);
+  EXPECT_EQ(line, "denied \x1b[2J");
+}
+
+TEST(TimedLines, ARestartAnnouncesNoPassword) {
+  const test::TemporaryDirectory run;
+  const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
+  std::filesystem::create_directories(logs);
+  std::ofstream log(logs / "node-db-1.log");
+  RoundLogs times(logs, {"db-1"});
+  log << "the admin's password is now kX93mq7LwP04zT\nwrite  kX93mq7LwP04zU has a wrong password\n"
+      << std::flush;
+  times.note_sizes(seconds(1));
+  times.count_lines();
+
+  const std::vector<report::TimedLine> lines = times.timed_lines(std::nullopt).logs.at(0).lines;
+
+  ASSERT_EQ(lines.size(), 2U);
+  EXPECT_EQ(lines[0].text, "the admin's password is now ***");
+  EXPECT_EQ(lines[1].text, "write  kX93mq7LwP04zU has a wrong password");
+}
+
 TEST(TimedLines, ALongLogKeepsItsRareLinesAndThoseOfTheFocus) {
   const test::TemporaryDirectory run;
   const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
