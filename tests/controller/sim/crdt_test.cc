@@ -116,7 +116,7 @@ TEST(CrdtReport, ShowsEachHealAndTwoReplicasFromOppositeSides) {
   const SimResult result = from_outside(shipped("both-sides"));
   const ReplicaLog& log = *result.summary.replicas;
   ASSERT_EQ(log.heals.size(), 3U);
-  const std::string html = report::replicas_section(&log, result.history).body;
+  const std::string html = report::replicas_section(&log, result.history).body.source();
   const Duration first = log.converged(log.heals[0]).value();
   EXPECT_GT(first, Duration());
   EXPECT_THAT(html, HasSubstr(fmt::format("{} ms", first.ms())));
@@ -131,7 +131,8 @@ TEST(CrdtReport, ShowsReplicasThatStayedApartAndEscapesTheirKeys) {
   for (Op& op : result.history) {
     if (const std::string* key = op.key.as_string()) op.key = "<i>" + *key;
   }
-  const std::string html = report::replicas_section(result.summary.replicas.get(), result.history).body;
+  const std::string html =
+      report::replicas_section(result.summary.replicas.get(), result.history).body.source();
   EXPECT_THAT(html, HasSubstr("when the run ended"));
   EXPECT_THAT(html, HasSubstr("&lt;i&gt;x"));
   EXPECT_THAT(html, Not(HasSubstr("<i>")));
