@@ -82,7 +82,7 @@ class EveryRun(Checked):
         links = set(re.findall('href="/(runs/[^"]*)"', page))
         self.assertTrue(links)
         for link in *links, "metrics":
-            get(url + link)
+            get(url + html.unescape(link))
         listed = get(url + "files").splitlines()
         for file in (store / run).rglob("*"):
             name = file.relative_to(store)
