@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <map>
 
@@ -76,21 +77,25 @@ std::string with_article(const std::string& noun) {
   return (is_plural || noun.ends_with(" work") ? "" : noun.find_first_of("aeiou") == 0 ? "an " : "a ") + noun;
 }
 
-/// "a clock fault and 2 pauses".
+/// A title follows the number of its problem, so it must not begin with a digit. Requires: `count` > 1.
+std::string several(std::size_t count, const std::string& noun) {
+  constexpr std::array kWords = {"two", "three", "four", "five", "six", "seven", "eight", "nine", "many"};
+  return fmt::format("{} {}{}", kWords.at(std::min(count - 2, kWords.size() - 1)), noun,
+                     noun.ends_with('s') ? "es" : "s");
+}
+
+/// "a clock fault and two pauses".
 std::string kinds_words(const Cause& cause) {
   constexpr std::size_t kKindsMax = 3;
   std::vector<std::string> nouns;
-  std::map<std::string, int> counts;
+  std::map<std::string, std::size_t> counts;
   for (const FaultEvent& event : cause.events) {
     if (const std::string noun = noun_of(event.request); ++counts[noun] == 1) nouns.push_back(noun);
   }
-  for (std::string& noun : nouns) {
-    const int count = counts.at(noun);
-    noun = count == 1 ? with_article(noun)
-                      : fmt::format("{} {}{}", count, noun, noun.ends_with('s') ? "es" : "s");
-  }
+  for (std::string& noun : nouns)
+    noun = counts.at(noun) == 1 ? with_article(noun) : several(counts.at(noun), noun);
   const std::string kinds =
-      nouns.size() > kKindsMax ? fmt::format("{} faults", cause.events.size()) : report::join_words(nouns);
+      nouns.size() > kKindsMax ? several(cause.events.size(), "fault") : report::join_words(nouns);
   return cause.aim
              ? fmt::format("{}, one of them as a node {},", kinds, call_words(cause.aim->point.call.name()))
              : kinds;

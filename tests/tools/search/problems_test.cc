@@ -117,7 +117,7 @@ TEST(SearchProblems, TheTitleIsShortAndTheFaultsAreAList) {
                               timed(kBrief, seconds(2), {"pause", "", "leader"}));
   Planner planner(imagined_scope(), {});
   planner.add({imagine(job, kAnyFault)});
-  EXPECT_THAT(sentences(planner), ElementsAre("2 pauses and a kill may lead to a lost write."));
+  EXPECT_THAT(sentences(planner), ElementsAre("Two pauses and a kill may lead to a lost write."));
   EXPECT_THAT(steps_of(planner.problems().front().main().cause),
               ElementsAre("Pausing n1, for 1.5 s", "Meanwhile, pausing the leader, for 2 s",
                           "After the recovery, killing that node"));
