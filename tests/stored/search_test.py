@@ -58,7 +58,7 @@ class Searches(OnCopy):
         # so their repeats are counted anew.
         changed = (".results.0.summary", ".results.1.summary", ".results.0.details.failed")
         out = self.assert_continues(FIRST, reworded=changed)
-        self.assertRegex(out, r"as a node writes log, .* to a lost write")
+        self.assertRegex(out, r"Killing a node just before it writes log .* to a lost write")
 
     def test_the_plan_of_a_problem_at_a_file_call_still_fails(self):
         (plan,) = self.each(f"{FIRST}/searched/**/problems/1.yaml", 1)

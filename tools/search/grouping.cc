@@ -38,7 +38,22 @@ bool have_like_aims(const Cause& one, const Cause& other, const Catalogue& catal
          catalogue.are_alike(one.aim->point, other.aim->point);
 }
 
+/// A node that exits after a failed call leaves what a kill leaves, so that is no family of its own.
+std::set<std::string> damage_of(const Cause& cause) {
+  std::set<std::string> families;
+  for (const FaultEvent& event : cause.events) {
+    const FaultRequest& request = event.request;
+    if (part_of(request) == Part::kCondition &&
+        (!request.is(FaultKind::kDisk) || request.is(FaultShape::kDiskShortWrite)))
+      families.insert(family_of(*effects_of(request).begin()));
+  }
+  families.erase(family_of("silence"));
+  return families;
+}
+
 bool is_same_crash(const Cause& one, const Cause& other, const Catalogue& catalogue) {
+  // Several bugs may end in one parser, and only a plan of its own can show that one needs other damage.
+  if (have_stacks(one, other) && damage_of(one) != damage_of(other)) return false;
   const bool ends_alike = are_like_crashes(one.symptom, other.symptom);
   if (!one.aim || !other.aim) {
     // A crash at a random time, or a node that exits after an error, may meet the same point.
@@ -52,19 +67,6 @@ bool is_same_crash(const Cause& one, const Cause& other, const Catalogue& catalo
   if (one.aim->point == other.aim->point && acts_alike) return ends_alike || !have_stacks(one, other);
   return ends_alike && catalogue.are_alike(one.aim->point, other.aim->point) &&
          (acts_alike || !catalogue.is_common(one.aim->point));
-}
-
-/// A node that exits after a failed call leaves what a kill leaves, so that is no family of its own.
-std::set<std::string> damage_of(const Cause& cause) {
-  std::set<std::string> families;
-  for (const FaultEvent& event : cause.events) {
-    const FaultRequest& request = event.request;
-    if (part_of(request) == Part::kCondition &&
-        (!request.is(FaultKind::kDisk) || request.is(FaultShape::kDiskShortWrite)))
-      families.insert(family_of(*effects_of(request).begin()));
-  }
-  families.erase(family_of("silence"));
-  return families;
 }
 
 class Grouping {
@@ -106,6 +108,9 @@ class Grouping {
     // Two anomalies that need no fault have nothing in common.
     if (!one.shrunk.is_minimal() || !other.shrunk.is_minimal() || first.events.empty()) return false;
     if (one.has_shown(other) || other.has_shown(one)) return true;
+    // One routine may have a bug at each of its steps, so neighbouring points are not enough.
+    if (first.aim && second.aim && first.aim->point.call.follows != second.aim->point.call.follows)
+      return false;
     // Nearly every bug of a recovery needs just a kill, so a crash must have the very same steps.
     const bool has_crash = first.is_crash() || second.is_crash();
     const auto faults_of = [&](const Cause& cause) {
@@ -141,17 +146,13 @@ class Grouping {
 
   [[nodiscard]] bool contradicts(const Route& route, const Problem& problem) const {
     const Cause& one = route.cause;
-    return route.known != (problem.routes.empty() ? route : problem.main()).known ||
-           std::ranges::any_of(problem.routes, [&](const Route& each) {
+    return route.known != problem.main().known || std::ranges::any_of(problem.routes, [&](const Route& each) {
              const Cause& other = each.cause;
              if (!have_stacks(one, other) || !route.shrunk.is_minimal() || !each.shrunk.is_minimal())
                return false;
-             const bool have_aims = one.aim && other.aim;
              // Without a point, the same faults may have met two narrow moments by luck.
-             if (!has_same_symptom(one, other)) return !one.aim && !other.aim;
-             return damage_of(one) != damage_of(other) ||
-                    (have_aims && !are_neighbours(one.aim->point, other.aim->point) &&
-                     !catalogue_.are_alike(one.aim->point, other.aim->point));
+             return has_same_symptom(one, other) ? need_other_faults(one, other, catalogue_)
+                                                 : !one.aim && !other.aim;
            });
   }
 
@@ -173,6 +174,13 @@ bool are_like_actions(Action one, Action other) {
   return one == other || (one < Action::kError && other < Action::kError);
 }
 
+bool need_other_faults(const Cause& one, const Cause& other, const Catalogue& catalogue) {
+  return have_stacks(one, other) &&
+         (damage_of(one) != damage_of(other) ||
+          (one.aim && other.aim && !are_neighbours(one.aim->point, other.aim->point) &&
+           !catalogue.are_alike(one.aim->point, other.aim->point)));
+}
+
 bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalogue) {
   if (one.symptom.kind != other.symptom.kind || one.component != other.component) return false;
   if (one.is_crash()) return is_same_crash(one, other, catalogue);
@@ -182,10 +190,9 @@ bool is_same_cause(const Cause& one, const Cause& other, const Catalogue& catalo
 
 bool explains(const Route& route, const Cause& suspect, const Catalogue& catalogue) {
   const Cause& cause = route.cause;
-  if (!route.shrunk.has_repeated && !route.shrunk.next) return false;
+  if (!route.shrunk.has_repeated) return false;
   return is_same_cause(cause, suspect, catalogue) ||
-         (route.shrunk.has_repeated && !cause.aim && shows_alike(cause, suspect) &&
-          std::ranges::includes(suspect.faults, cause.faults));
+         (!cause.aim && shows_alike(cause, suspect) && std::ranges::includes(suspect.faults, cause.faults));
 }
 
 std::vector<Problem> group_routes(std::vector<Route> routes, const Catalogue& catalogue) {

@@ -1,5 +1,6 @@
 #include "tools/search/planner.h"
 #include "tools/search/aiming.h"
+#include "tools/search/grouping.h"
 #include "tools/search/opening.h"
 
 #include <algorithm>
@@ -41,20 +42,29 @@ bool lags_in_confirming(const std::vector<Problem>& problems) {
 
 /// Lower comes first. Only a confirmed problem is listed, and it explains later failures, so a plan that has
 /// failed again is finished before another is begun. One that keeps passing or takes many runs has to wait.
-std::size_t turn_of(const Route& route, const Problem& problem, const std::vector<Problem>& problems) {
+/// Requires: the route has a next job.
+std::size_t turn_of(const Route& route, const Problem& problem, const Planner& planner) {
   const Shrunk& shrunk = route.shrunk;
   const auto has_its_symptom = [&](const Problem& each) {
     return each.main().shrunk.has_repeated && each.main().symptoms.contains(route.cause.symptom.label());
   };
-  const auto alike = static_cast<std::size_t>(std::ranges::count_if(problems, has_its_symptom));
-  // What the search has met twice is likely to fail again, and so is a crash with a new stack.
-  const std::size_t doubts = (route.failures > 1 ? 0U : 1U) + (route.cause.symptom.stack ? 0U : 1U);
+  const auto alike = static_cast<std::size_t>(std::ranges::count_if(planner.problems(), has_its_symptom));
+  // What the search has met twice is likely to fail again. So are a crash with a new stack, and an exact
+  // call.
+  const std::size_t doubts =
+      (route.failures > 1 ? 0U : 1U) + (route.cause.symptom.stack ? 0U : 1U) + (route.cause.aim ? 0U : 1U);
   const std::size_t steps = shrunk.has_repeated
                                 ? shrunk.keys.size() / 2
                                 : shrunk.keys.size() * 3 + doubts + std::min<std::size_t>(alike, 3);
   // Each run that shows an outage has to wait for its end.
-  const std::size_t slowness = route.cause.symptom.kind == Symptom::Kind::kOutage ? 4 : 0;
-  return steps + slowness + (route.known ? 999 : &route == &problem.main() ? 0 : 9);
+  const std::size_t slowness =
+      (route.cause.symptom.kind == Symptom::Kind::kOutage ? 4 : 0) +
+      static_cast<std::size_t>(likely_time_of(*shrunk.next, planner.experience()).seconds() / 20);
+  // A further plan of a problem tells little, unless it may turn out to be a problem of its own.
+  const Route& main = problem.main();
+  const bool is_spare =
+      main.shrunk.has_repeated && !need_other_faults(route.cause, main.cause, planner.catalogue());
+  return steps + slowness + (route.known ? 999 : &route == &main ? 0 : is_spare ? 9 : 1);
 }
 
 /// As a plan to recheck.
@@ -416,8 +426,9 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
   for (const Problem& problem : problems_) {
     for (const Route& route : problem.routes) {
       const Shrunk& shrunk = route.shrunk;
-      const std::pair turn(turn_of(route, problem, problems_), experience_.times_of_rarest(shrunk.events()));
-      if (!shrunk.next || turn >= least || keys.contains(shrunk.next->key())) continue;
+      if (!shrunk.next) continue;
+      const std::pair turn(turn_of(route, problem, *this), experience_.times_of_rarest(shrunk.events()));
+      if (turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
       // Only its shrunk name can show that a failure is a known one.
       is_urgent = !scope_.known.empty() && !route.known;

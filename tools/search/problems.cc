@@ -22,10 +22,13 @@ std::vector<Cause> suspects_of(const Failure& failure) {
   return suspects;
 }
 
-/// Higher is better understood.
+/// Higher is better understood. Until a plan has failed again, the failures of a cause take turns with their
+/// guesses. One at an exact call goes first, because the others may have met that call by luck.
 auto standing_of(const Route& route) {
   const Shrunk& shrunk = route.shrunk;
-  return std::tuple(shrunk.is_confirmed(), shrunk.has_repeated, shrunk.next.has_value());
+  const bool guesses = shrunk.next && !shrunk.has_repeated;
+  return std::tuple(shrunk.is_confirmed(), shrunk.has_repeated, shrunk.next.has_value(),
+                    guesses ? -std::ssize(shrunk.keys) : 0, guesses && route.cause.aim);
 }
 
 class RouteFinder {

@@ -24,10 +24,20 @@ void shrink_all(Planner& planner, const Bugs& bugs) {
   explore(planner, 40, [&](const Job& job) { return imagine_all(job, job.explores ? Bugs() : bugs); });
 }
 
+void meet(Planner& planner, const Events& events, const Bugs& bugs) {
+  planner.add(
+      {imagine_all({planner.next({}).number, true, planner.scope().bases.front(), {{events}}}, bugs)});
+}
+
 void meet(Planner& planner, const FaultRequest& request, const Bugs& bugs) {
-  Job job = job_of({request});
-  job.number = planner.next({}).number;
-  planner.add({imagine_all(job, bugs)});
+  meet(planner, Events{timed({}, kBrief, request)}, bugs);
+}
+
+FaultEvent kill_at(const FilePoint& point, Duration at = {}) {
+  FaultEvent event = event_of({{"", point}, Action::kKill}, {}, {});
+  event.at = at;
+  event.trigger->within = seconds(1);
+  return event;
 }
 
 std::vector<std::uint32_t> numbers(const Planner& planner) {
@@ -67,6 +77,45 @@ TEST(SearchProblems, OneStackIsTwoProblemsIfItsPlansNeedDifferentFaults) {
   shrink_all(planner, bugs);
   EXPECT_THAT(sentences(planner),
               ElementsAre(HasSubstr("Killing a node leads"), HasSubstr("clock of a node back leads")));
+}
+
+TEST(SearchProblems, AStackThatNeedsFurtherDamageIsNotHiddenByOneThatNeedsAKill) {
+  Planner planner(imagined_scope(), {});
+  const FaultRequest cut{"disk", "short-write", "one"};
+  const Bug cut_and_killed = [&](const Events& events) { return after(cut)(events) && after(kKill)(events); };
+  const Bugs bugs = {{at_point(kAppend), crash_in("load")}, {cut_and_killed, crash_in("load")}};
+  meet(planner, Events{kill_at(kAppend)}, bugs);
+  shrink_all(planner, bugs);
+  meet(planner, followed_by({timed({}, kBrief, cut)}, {timed({}, kBrief, kKill)}), bugs);
+  shrink_all(planner, bugs);
+  EXPECT_THAT(sentences(planner),
+              UnorderedElementsAre(HasSubstr("writes log leads"), HasSubstr("A disk fault and a kill lead")));
+}
+
+TEST(SearchProblems, TwoSymptomsAtTwoStepsOfOneRoutineAreTwoProblems) {
+  Planner planner(imagined_scope(), {});
+  const std::vector<FilePoint> recovery = {{"rename", "index", "create index.tmp"},
+                                           {"create", "state", "rename index"}};
+  const auto run = [&](const Job& job) {
+    const Record crashed = imagine(job, at_point(recovery[0]), crash_in("load"), recovery);
+    return crashed.failed() ? crashed : imagine(job, at_point(recovery[1]), answer("stale read"), recovery);
+  };
+  for (const FilePoint& point : recovery) {
+    const Events events = {timed({}, kBrief, kKill), kill_at(point, milliseconds(50))};
+    planner.add({run({planner.next({}).number, true, planner.scope().bases.front(), {{events}}})});
+  }
+  explore(planner, 40, [&](const Job& job) { return job.explores ? imagine(job, kNoBug) : run(job); });
+  EXPECT_EQ(summarise(planner).confirmed, 2U);
+}
+
+TEST(SearchProblems, AFailureAtAnExactCallIsTriedBeforeALuckyOne) {
+  Planner planner(imagined_scope(), {});
+  const Bugs bugs = {{at_point(kAppend), crash_in("load")}};
+  meet(planner, kKill, {{kAnyFault, crash_in("load")}});
+  meet(planner, Events{kill_at(kAppend)}, bugs);
+  explore(planner, 1, [&](const Job& job) { return imagine_all(job, bugs); });
+  ASSERT_THAT(planner.problems(), SizeIs(1));
+  EXPECT_TRUE(planner.problems().front().main().shrunk.has_repeated);
 }
 
 TEST(SearchProblems, SymptomsWithTheSameShrunkFaultsBecomeOneProblemThatKeepsItsNumber) {
