@@ -49,7 +49,7 @@ void Catalogue::inherit(const std::deque<Record>& earlier) {
   for (const Record& record : earlier) add(record);
   took_ = {};
   for (auto& [point, entry] : entries_) {
-    entry.is_inherited = true;
+    entry.is_inherited = entry.was_seen_earlier = true;
     entry.found_after = {};
     for (auto& [kind, tries] : entry.tries) tries = {.passed_before = tries.passed};
   }
@@ -208,6 +208,11 @@ bool Catalogue::is_common(const Point& point) const {
 bool Catalogue::is_periodic(const Point& point) const {
   const auto entry = entries_.find(key_of(point));
   return entry != entries_.end() && entry->second.ways.contains("") && entry->second.ways.at("").reached > 1;
+}
+
+bool Catalogue::was_seen_earlier(const Point& point) const {
+  const auto entry = entries_.find(key_of(point));
+  return entry != entries_.end() && entry->second.was_seen_earlier;
 }
 
 bool Catalogue::are_alike(const Point& one, const Point& other) const {

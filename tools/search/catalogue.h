@@ -45,7 +45,8 @@ class Catalogue {
     std::set<std::string> settings;  ///< as of Job, with which it was seen
     std::map<std::string, Way> ways;
     std::map<std::pair<Action, Phase>, Tries> tries;
-    bool is_inherited = false;  ///< only an earlier search has seen it
+    bool was_seen_earlier = false;  ///< by an earlier search
+    bool is_inherited = false;      ///< only that search has seen it
   };
 
   /// Learns the points of an earlier search, and the ways to them. The records must outlive this. Requires:
@@ -66,6 +67,7 @@ class Catalogue {
   [[nodiscard]] bool is_common(const Point& point) const;
   /// It is reached without any fault.
   [[nodiscard]] bool is_periodic(const Point& point) const;
+  [[nodiscard]] bool was_seen_earlier(const Point& point) const;
   /// Whether both may be part of one sequence of calls: both are common, periodic, or only follow faults.
   [[nodiscard]] bool are_alike(const Point& one, const Point& other) const;
 

@@ -82,6 +82,8 @@ Record plan_of(const Route& route, const Problem& problem, const Evidence& evide
     });
     if (record->is_decided())
       plan.origin->passes += std::max<std::uint32_t>(1, static_cast<std::uint32_t>(record->played.size()));
+    for (const Played& played : record->played)
+      plan.origin->whole_passes += record->is_decided() && record->had_all_faults(played) ? 1U : 0U;
     if (same == record->symptoms.end()) continue;
     ++plan.origin->failures;
     symptoms.try_emplace(same->label(), *same);

@@ -104,6 +104,10 @@ bool Record::had_effect() const {
       played, [](const Played& each) { return std::ranges::any_of(each.faults, &Injected::had_effect); });
 }
 
+bool Record::had_all_faults(const Played& each) const {
+  return std::ranges::count_if(each.faults, &Injected::had_effect) >= std::ssize(trial_of(each).events);
+}
+
 bool Record::may_have_failed(const Played& each) const {
   // A crash or an outage follows its cause at once. A wrong answer may lie unread for long.
   return !std::ranges::all_of(symptoms, [&](const Symptom& symptom) {
@@ -164,6 +168,7 @@ static void json_fields(JsonFields& json, Origin& origin) {
   json.field("failures", origin.failures);
   json.field("passes", origin.passes);
   json.field("was_confirmed", origin.was_confirmed);
+  json.field_if_set("whole_passes", origin.whole_passes);
 }
 
 static void json_fields(JsonFields& json, OddLine& line) {

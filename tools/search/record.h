@@ -86,6 +86,7 @@ struct Origin {
   std::uint32_t failures = 0;
   std::uint32_t passes = 0;  ///< of the plan's faults, with those that failed
   bool was_confirmed = false;
+  std::uint32_t whole_passes = 0;  ///< those in which each fault had an effect
 };
 
 struct Record {
@@ -129,6 +130,7 @@ struct Record {
   }
   /// The first `count` of its faults, as a trial of their own.
   [[nodiscard]] Events events_of(const Played& each, std::size_t count = SIZE_MAX) const;
+  [[nodiscard]] bool had_all_faults(const Played& each) const;
   [[nodiscard]] bool may_have_failed(const Played& each) const;
   /// It was played to its end, and no symptom can be due to it.
   [[nodiscard]] bool has_passed(const Played& each) const;

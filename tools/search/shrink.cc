@@ -251,10 +251,6 @@ class Shrinker {
 
   Repeats count(const Events& events, std::uint32_t times, std::size_t first, std::uint32_t failures_max,
                 std::uint32_t passes_max, bool confirms) {
-    const auto had_all_faults = [&](const Played& played) {
-      return std::cmp_greater_equal(std::ranges::count_if(played.faults, &Injected::had_effect),
-                                    events.size());
-    };
     Repeats repeats;
     for (std::size_t number = first; number < first + kCountedRunsMax + effort_.runs; ++number) {
       const bool is_enough = repeats.failed >= failures_max || repeats.runs - repeats.failed >= passes_max;
@@ -262,6 +258,7 @@ class Shrinker {
       const Record* record = find_run(events, times, number);
       if (record == nullptr) break;
       const std::optional<Failure> failure = same_failure(record, confirms);
+      const auto had_all_faults = [&](const Played& played) { return record->had_all_faults(played); };
       const bool proves =
           confirms || failure || events.empty() || std::ranges::any_of(record->played, had_all_faults);
       if (!record->is_decided() || !proves) continue;

@@ -130,8 +130,9 @@ class ResultReader {
       record_.dependencies[each.name] = each.connects_to;
     read_shapes();
     if (!is_excused) record_.symptoms = find_symptoms(result_, record_, start_);
-    if (!record_.job.explores) return;
-    read_doubts();
+    if (record_.job.explores) read_doubts();
+    // A recheck looks for the points that have replaced one of its plan.
+    if (!record_.job.explores && planner_.rechecks().empty()) return;
     // Ignored: without the list, the run only reveals no points.
     auto calls = campaign::read_file_calls(result_.directory);
     read_sightings(calls.ok() ? *std::move(calls) : std::vector<env::FileCallCount>());

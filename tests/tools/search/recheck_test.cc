@@ -11,6 +11,7 @@
 namespace ordeal::search {
 namespace {
 
+using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Pair;
@@ -131,6 +132,48 @@ TEST(Recheck, FollowsAPointThatHasMoved) {
   const auto gone = rechecked(*first, with({}));
   EXPECT_THAT(results(*gone), ElementsAre(Pair(HasSubstr("crash"), "fixed")));
   EXPECT_THAT(gone->rechecks().front().why, HasSubstr("no longer reach"));
+}
+
+TEST(Recheck, FollowsAFileThatWasRenamed) {
+  const auto system = [](const std::string& file, bool is_fixed) -> System {
+    const FilePoint point{"write", file, "create " + file};
+    return [=](const Job& job) {
+      return imagine(job, is_fixed ? kNoBug : at_point(point), crash_in("load"), {point});
+    };
+  };
+  const auto first = searched(system("header", false));
+  EXPECT_THAT(results(*rechecked(*first, system("title", false))),
+              ElementsAre(Pair(HasSubstr("crash"), "still there")));
+  EXPECT_THAT(results(*rechecked(*first, system("title", true))),
+              ElementsAre(Pair(HasSubstr("crash"), "fixed")));
+}
+
+TEST(Recheck, CountsOnlyThePassesWhoseFaultsHadAnEffect) {
+  const auto first = searched(with({kTwoBugs[0]}));
+  int passes = 0;
+  const System mostly_misses = [&](const Job& job) {
+    Record record = imagine(job, kNoBug);
+    for (Played& played : record.played) played.faults.front().had_effect = ++passes == 1;
+    return record;
+  };
+  EXPECT_THAT(results(*rechecked(*first, mostly_misses)),
+              ElementsAre(Pair(HasSubstr("lost write"), "undecided")));
+}
+
+TEST(Recheck, AFailureUnderAnotherNameIsNoFixUnlessAnotherProblemExplainsIt) {
+  const auto first = searched(with({kTwoBugs[0], kTwoBugs[1], {after(kKill), crash_in("load")}}));
+  const auto once = [](const FaultRequest& request, const Symptom& symptom) {
+    const auto has_failed = std::make_shared<bool>(false);
+    return with(
+        {{[=](const Events& events) { return after(request)(events) && !std::exchange(*has_failed, true); },
+          symptom}});
+  };
+  EXPECT_THAT(results(*rechecked(*first, once(kPowerOfAll, answer("stale read")))),
+              Contains(Pair(HasSubstr("lost write"), "undecided")));
+  EXPECT_THAT(results(*rechecked(*first, once(kPause, crash_in("on_timer")))),
+              Contains(Pair(HasSubstr("crash in tick"), "undecided")));
+  EXPECT_THAT(results(*rechecked(*first, once(kPause, crash_in("load")))),
+              Contains(Pair(HasSubstr("crash in tick"), "fixed")));
 }
 
 TEST(Recheck, TheSearchGoesOnWithThePointsButCountsNoneAsTried) {
