@@ -122,7 +122,8 @@ bool shapes_traffic(const FaultRequest& request) {
 std::set<std::string> effects_of(const FaultRequest& request) {
   const Role role = role_of(request);
   if (role.effect.empty()) return {label_of(request)};
-  std::set<std::string> effects{std::string(role.effect) + (request.to.empty() ? "" : " to " + request.to)};
+  std::set<std::string> effects{std::string(role.effect) +
+                                (request.to.empty() ? "" : " to " + far_end_of(request))};
   if (fault_traits(request.fault).loses_unsynced) effects.insert("loss of unsynced writes");
   if (role.effect == kRestart && request.target == "all" && request.role.empty())
     effects.insert(kRestartOfAll);

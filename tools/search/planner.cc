@@ -220,8 +220,9 @@ class RunComposer {
     if (method == Method::kAimed) return aimer_.next();
     if (method == Method::kDense) return Trial{composer_.dense(), method};
     if (method == Method::kLate)
-      return Trial{composer_.late_message(rng_.chance(1, 2) ? aimer_.wait_for_a_message() : Events()),
-                   method};
+      return Trial{
+          composer_.late_message(rng_.chance(1, 2) ? aimer_.wait_for_a_message() : Events(), job_.base.nodes),
+          method};
     Events events = method == Method::kSequence ? best_of(kCandidates, &Composer::sequence)
                                                 : best_of(kCandidates / 4, &Composer::failover);
     if (rng_.chance(4, 5)) aimer_.anchor(events);

@@ -48,6 +48,23 @@ void prolong_conditions(Events& events, Duration pace) {
   }
 }
 
+/// Lets the last event hold a connection to this node, so that another fault can meet the same node. After
+/// one fault, that node is the one that has to catch up. False: the faults leave open who gets the message.
+bool address_to(const std::string& receiver, Events& way) {
+  FaultEvent& hold = way.back();
+  if (way.size() > 1) {
+    FaultEvent& first = way.front();
+    const bool is_of_any = first.request.target == "one" || first.request.target == "follower" ||
+                           parse_node_name(first.request.target) != kNoNode;
+    if (way.size() > 2 || first.trigger || !is_of_any || hold.trigger->node == kThatNode) return false;
+    first.request.target = receiver;
+  }
+  if (hold.trigger) hold.trigger->send.peer = receiver;
+  hold.request.target = "all";
+  hold.request.to = receiver;
+  return true;
+}
+
 }  // namespace
 
 bool Repertoire::has(const FaultRequest& like) const {
@@ -226,22 +243,18 @@ Events Composer::failover() {
   return events;
 }
 
-Events Composer::late_message(Events way) {
-  std::optional<FaultEvent> hold = draw([](const FaultRequest& request) {
-    return request.is(FaultShape::kRequestHold) && request.to == kToPeers && request.target != "majority";
-  });
-  if (!hold) return {};
+Events Composer::late_message(Events way, std::uint32_t nodes) {
+  if (!repertoire_.holds_peer_messages()) return {};
   const std::string leader = repertoire_.has({"request", "hold", "leader"}) ? "leader" : "one";
-  if (way.empty()) {
-    // The leader's messages carry the data.
-    if (rng_.chance(3, 4)) hold->request.target = leader;
-    way = {*hold};
-  } else {
-    // An answer travels on the connection of the node that has asked, and only that node can hold it.
-    hold->request.target = rng_.chance(3, 4) ? kThatNode : "all";
-    way.back().request = hold->request;
-  }
+  Events election = rng_.chance(1, 3) ? absence(leader) : Events();
+  // A node without power would lose the message.
+  if (!election.empty() && part_of(election.front().request) == Part::kCrash) election.clear();
+  if (way.empty()) way = {timed({}, {}, {})};
   const std::size_t held = way.size() - 1;
+  // The leader's messages carry the data. An answer travels on the connection of the node that has asked, and
+  // only that node can hold it.
+  const std::string sender = way[held].trigger ? std::string(kThatNode) : leader;
+  way[held].request = {"request", "hold", rng_.chance(3, 4) ? sender : "all", {}, std::string(kToPeers)};
   const Duration began = end_of(way[held]) - way[held].length;
   const auto add = [&](FaultEvent event, Duration after) {
     event.at = began + after + event.at;
@@ -251,14 +264,13 @@ Events Composer::late_message(Events way) {
   // The sender must give up on the connection, and the cluster must move on, before the message arrives.
   const Duration stall = std::max(timing_.draw_absence(rng_), seconds(1));
   Duration length = stall + rounded(0.3 + 4 * rng_.unit());
-  // A node without power would lose the message.
-  if (const Events election = rng_.chance(1, 3) ? absence(leader) : Events();
-      !election.empty() && part_of(election.front().request) != Part::kCrash) {
+  const std::string receiver = node_name(NodeId(static_cast<std::uint32_t>(rng_.between(1, nodes))));
+  if (!election.empty()) {
     for (const FaultEvent& event : election) add(event, kBrief * 2);
     length = end_of(way.back()) - began + rounded(timing_.pace.seconds() * (0.3 + rng_.unit()));
-  } else if (repertoire_.has({"pause", "", "leader"}) && rng_.chance(3, 4)) {
+  } else if (repertoire_.has({"pause", "", "leader"}) && rng_.chance(5, 6) && address_to(receiver, way)) {
     // A follower that hears nothing begins an election, after which it would ignore the message.
-    add(timed({}, stall, {"pause", "", "follower"}), Duration());
+    add(timed({}, stall, {"pause", "", receiver}), Duration());
   }
   way[held].length = length;
   // The leader would repair the damage with its next message.

@@ -37,7 +37,7 @@ class Composer {
   [[nodiscard]] Events dense();
   /// A connection between two nodes stands still across an election or a snapshot. Its messages then arrive,
   /// and a fault follows at once. The last event of `way` waits for the message to hold. Empty: any will do.
-  [[nodiscard]] Events late_message(Events way);
+  [[nodiscard]] Events late_message(Events way, std::uint32_t nodes);
   /// Each node leads in turn, or serves alone if the system has no leader, so that reads meet its own data.
   [[nodiscard]] Events rotation(std::uint32_t nodes, bool has_leader) const;
 

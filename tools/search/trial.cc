@@ -1,5 +1,6 @@
 #include "tools/search/trial.h"
 
+#include "common/message_fault.h"
 #include "controller/plan/member_rules.h"
 #include "controller/plan/system_kind.h"
 #include "nemesis/faults/remote_fault.h"
@@ -139,8 +140,13 @@ Duration rounded(double seconds) {
   return milliseconds(std::llround(seconds * 20) * 50);
 }
 
+std::string far_end_of(const FaultRequest& request) {
+  return parse_node_name(request.to) == kNoNode ? request.to : std::string(kToPeers);
+}
+
 std::string label_of(const FaultRequest& request) {
   FaultRequest named = request;
+  named.to = far_end_of(request);
   if (!request.shape.empty()) named.fault += " " + request.shape;
   return kind_and_remote(named);
 }

@@ -79,6 +79,8 @@ struct Job {
 /// Seconds, rounded to what a plan shows well.
 [[nodiscard]] Duration rounded(double seconds);
 
+/// Its `to`, where one node is as good as any of the peers.
+[[nodiscard]] std::string far_end_of(const FaultRequest& request);
 /// "kill", "disk short-write", "request hold to peers".
 [[nodiscard]] std::string label_of(const FaultRequest& request);
 /// The label, and whom it targets if that is the leader, a role or all nodes.

@@ -33,6 +33,10 @@ TEST(SearchScenes, HoldsEachKindOfMessageAcrossAnElectionAndThenInjectsAFault) {
       for (auto later = std::next(hold); later != trial.events.end(); ++later) {
         const bool is_within = end_of(*later) < end_of(*hold);
         seen.insert(!is_within ? "at once" : later->request.target == "leader" ? "election" : "same term");
+        if (is_within && later->request.target != "leader" && later->request.target != kThatNode) {
+          EXPECT_EQ(later->request.target, hold->request.to)
+              << "only the receiver's pause avoids an election";
+        }
         if (!is_within) {
           EXPECT_NEAR(later->at.seconds(), end_of(*hold).seconds(), 0.21);
         }
