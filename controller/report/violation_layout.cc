@@ -1,5 +1,6 @@
 #include "controller/report/violation_layout.h"
 
+#include "common/byte_text.h"
 #include "controller/timeline/events.h"
 #include "controller/timeline/wording.h"
 
@@ -19,7 +20,23 @@ bool in_history(const HistoryTable& history, const WitnessStep& step) {
   return step.invoke < history.size() && (!step.complete || *step.complete < history.size());
 }
 
-Bar make_bar(const HistoryTable& history, const WitnessStep& step, std::size_t number) {
+/// A long list is cut short, which must not hide the element that another step of the witness is about.
+std::string label_of(const HistoryTable& history, const Witness& witness, const Op& invoke,
+                     const Op* complete) {
+  const std::string words = operation_words(invoke, complete);
+  std::string label = clip(words, kLabelCharactersMax);
+  if (label == words || complete == nullptr || complete->value.as_list() == nullptr) return label;
+  for (const WitnessStep& other : witness.stuck) {
+    const Value element = in_history(history, other) ? history.op(other.invoke).value : Value();
+    if (!element.is_nil() && std::ranges::contains(*complete->value.as_list(), element))
+      return clip(fmt::format("{} → [… {} …]", printable(invoke.f), value_words(element)),
+                  kLabelCharactersMax);
+  }
+  return label;
+}
+
+Bar make_bar(const HistoryTable& history, const Witness& witness, const WitnessStep& step,
+             std::size_t number) {
   Bar bar;
   bar.invoke = step.invoke;
   bar.complete = step.complete;
@@ -27,7 +44,7 @@ Bar make_bar(const HistoryTable& history, const WitnessStep& step, std::size_t n
   const OperationEvents events(history, step.invoke, step.complete);
   const Op* complete = events.completion();
   bar.open_ended = complete == nullptr || complete->type == OpType::kInfo;
-  bar.label = clip(operation_words(events.invoke, complete), kLabelCharactersMax);
+  bar.label = label_of(history, witness, events.invoke, complete);
   if (events.node() != kNoNode) bar.served = " on " + node_name(events.node());
   bar.room = text_width(bar.label + bar.served) + kBarPadding;
   bar.why = step.text;
@@ -39,7 +56,7 @@ void collect_order(const HistoryTable& history, const Witness& witness, Violatio
   layout.left_out = total - std::min(total, kOrderShownMax);
   for (std::size_t i = layout.left_out; i < total; ++i) {
     if (in_history(history, witness.longest[i]))
-      layout.bars.push_back(make_bar(history, witness.longest[i], i + 1));
+      layout.bars.push_back(make_bar(history, witness, witness.longest[i], i + 1));
   }
 }
 
@@ -53,7 +70,7 @@ void collect_guilty(const HistoryTable& history, const Witness& witness, Violati
     std::ranges::stable_sort(steps, {}, &WitnessStep::invoke);
   }
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    layout.bars.push_back(make_bar(history, steps[i], layout.ordered ? 0 : i + 1));
+    layout.bars.push_back(make_bar(history, witness, steps[i], layout.ordered ? 0 : i + 1));
     layout.bars.back().guilty = !steps[i].bystander;
     layout.bars.back().bystander = steps[i].bystander;
   }

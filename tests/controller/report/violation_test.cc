@@ -93,6 +93,21 @@ TEST(ViolationLayout, StepsOutsideTheHistoryAreLeftOut) {
   EXPECT_THAT(violation_html(history, witness, {}, 5, 0), Not(HasSubstr("<svg")));
 }
 
+TEST(ViolationLayout, ALongListShowsTheElementThatTheWitnessIsAbout) {
+  Value::List elements;
+  for (std::int64_t element = 1; element <= 100; ++element) elements.emplace_back(element);
+  History history(4);
+  history[0].f = history[1].f = "add";
+  history[0].value = history[1].value = Value(77);
+  history[1].type = OpType::kFail;
+  history[2].f = history[3].f = "read";
+  history[3].type = OpType::kOk;
+  history[3].value = elements;
+  Witness witness;
+  witness.stuck = {{2, 3, "read 77, whose add had failed"}, {0, 1, "failed to add it"}};
+  EXPECT_EQ(lay_out(history, witness, {}, 3).bars.at(1).label, "read → [… 77 …]");
+}
+
 TEST(Violation, WithoutTimesSaysNotHowLongAfter) {
   const Violated violated;
   const std::string html =
