@@ -18,6 +18,9 @@ namespace {
 
 std::vector<std::string> repeat_command(const CampaignOptions& options, std::filesystem::path run) {
   if (is_further_copy(options)) run = run.parent_path().parent_path();
+  // The folder of a search may be copied or renamed, so its commands start there.
+  if (options.argv.size() > 1 && options.argv[1] == "search")
+    run = run.lexically_relative(run.parent_path().parent_path().parent_path());
   std::vector<std::string> command = {"ordeal", "run",
                                       "--plan", run / report::file_names::kPlanExecuted,
                                       "--seed", std::to_string(options.seed())};

@@ -236,13 +236,16 @@ Html identity(const ReportFacts& facts) {
   html += definition_html("Started", ours ? to_iso_text(info.started) : "", "started");
   if (const std::optional<WallTime>& zero = facts.input.logs.zero)
     html += definition_html("Second 0 of this report", millisecond_text(*zero), "time-zero");
+  const bool is_of_search = info.command.size() > 1 && info.command[1] == "search";
   const auto command = [](std::string_view label, std::string_view id,
                           const std::vector<std::string>& words) {
     if (words.empty()) return Html();
     return markup(R"(<p class="repeat"><span>{}</span><code data-testid="{}">{}</code></p>)", label, id,
                   command_words(words));
   };
-  return markup(R"(<dl class="identity">{}</dl>)", html) + command("Run it again", "repeat", info.repeat) +
+  return markup(R"(<dl class="identity">{}</dl>)", html) +
+         command(is_of_search ? "Run it again from the search's folder" : "Run it again", "repeat",
+                 info.repeat) +
          command("Open a shell before it", "inspect", info.inspect);
 }
 

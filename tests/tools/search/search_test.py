@@ -246,6 +246,9 @@ class ShortSearch(Search):
         self.ordeal(0, "run", "--plan", str(plan), "--set", "flush=always")
         shutil.copytree(plan.parents[1], self.top / "copy", symlinks=True)
         self.assertIn("the search's copy", self.ordeal(1, "run", "--plan", "copy/problems/1.yaml"))
+        kept = min(self.top.glob("copy/kept/search/2*"))
+        repeat = json.loads((kept / "run.json").read_text())["repeat"]
+        self.assertIn(f"kept/search/{kept.name}/plan.executed.yaml", repeat)
         recheck = "search", "--system", "pantry", "--nodes", "1", "--jobs", "2", "--recheck"
         self.assertIn("has no problem 99", self.ordeal(254, *recheck, "--problem", "99"))
         self.assertRegex(self.ordeal(1, *recheck, "--problem", "1"), r"(?m)^still there: 1\. Killing a node")
