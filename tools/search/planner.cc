@@ -360,7 +360,7 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
     replays_.pop_back();
   }
   if (!job) job = next_repetition(running);
-  if (!job) job = next_shrinking(running);
+  if (!job) job = next_shrinking(running, left);
   ++last_number_;
   if (!job) {
     job = next_exploration(running, left);
@@ -415,7 +415,7 @@ Duration Planner::time_for_shrinking() const {
 
 /// The problems take turns, and those with the rarest faults begin, because further trials are the least
 /// likely to meet them again.
-std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) const {
+std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running, Duration left) const {
   Duration spent = shrinking_;
   std::set<std::uint64_t> keys;
   for (const Job& job : running) {
@@ -423,6 +423,8 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
     keys.insert(job.key());
     spent += likely_time_of(job, experience_);
   }
+  // What the last fifth of the time finds would hardly get confirmed, and only that puts it on the list.
+  const bool nears_end = left * (std::ssize(running) + 1) * 4 < exploring_ + shrinking_;
   const Job* first = nullptr;
   std::pair least(SIZE_MAX, UINT32_MAX);
   bool is_urgent = false;
@@ -434,7 +436,7 @@ std::optional<Job> Planner::next_shrinking(const std::vector<Job>& running) cons
       if (turn >= least || keys.contains(shrunk.next->key())) continue;
       first = &*shrunk.next;
       // Only its shrunk name can show that a failure is a known one.
-      is_urgent = !scope_.known.empty() && !route.known;
+      is_urgent = !route.known && (!scope_.known.empty() || (nears_end && !problem.is_confirmed()));
       least = turn;
     }
   }

@@ -78,7 +78,7 @@ class Planner {
  private:
   [[nodiscard]] std::optional<Job> next_repetition(const std::vector<Job>& running) const;
   [[nodiscard]] Duration time_for_shrinking() const;
-  [[nodiscard]] std::optional<Job> next_shrinking(const std::vector<Job>& running) const;
+  [[nodiscard]] std::optional<Job> next_shrinking(const std::vector<Job>& running, Duration left) const;
   [[nodiscard]] std::vector<Method> methods_due(const std::vector<Job>& running) const;
   [[nodiscard]] Job next_exploration(const std::vector<Job>& running, Duration left) const;
 

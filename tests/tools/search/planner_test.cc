@@ -219,6 +219,11 @@ TEST(SearchPlanner, TriesToRepeatForAThirdOfTheTimeWhileNoProblemRepeats) {
   const Summary summary = summarise(planner);
   ASSERT_LT(summary.points_tried, summary.points);
   EXPECT_NEAR(summary.of_shrinking.seconds() / summary.of_runs.seconds(), 0.33, 0.03);
+  for (int i = 0; i < 5; ++i) {
+    const Job near_the_end = planner.next({}, seconds(60));
+    EXPECT_FALSE(near_the_end.explores);
+    planner.add({imagine(near_the_end, kNoBug)});
+  }
 }
 
 TEST(SearchPlanner, LeavesOutAMethodOnRequest) {
