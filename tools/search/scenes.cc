@@ -262,7 +262,7 @@ Events Composer::late_message(Events way, std::uint32_t nodes) {
     way.push_back(std::move(event));
   };
   // The sender must give up on the connection, and the cluster must move on, before the message arrives.
-  const Duration stall = std::max(timing_.draw_absence(rng_), seconds(1));
+  const Duration stall = std::max(timing_.draw_absence(rng_), seconds(1)) + kBrief * 2;
   Duration length = stall + rounded(0.3 + 4 * rng_.unit());
   const std::string receiver = node_name(NodeId(static_cast<std::uint32_t>(rng_.between(1, nodes))));
   if (!election.empty()) {
@@ -278,9 +278,13 @@ Events Composer::late_message(Events way, std::uint32_t nodes) {
     return part_of(request) != Part::kCondition && request.to.empty() &&
            (request.target == leader || (request.target == "all" && part_of(request) == Part::kCrash));
   });
-  // A pause of the sender lets the message pass, so it may come first.
-  if (last && rng_.chance(4, 5))
-    add(*last, length + kBrief * rng_.between(last->request.is(FaultKind::kPause) ? -1 : 1, 2));
+  // A new leader may also repair damage that the old one would have met.
+  if (!last || rng_.chance(1, 3)) return way;
+  // The hold and its release each take a moment. A pause or a kill of the sender lets the message pass, so it
+  // may come first. Any other fault would lose the message.
+  const bool lets_it_pass = last->request.target == leader &&
+                            (last->request.is(FaultKind::kPause) || last->request.is(FaultKind::kKill));
+  add(*last, length + kBrief * (lets_it_pass ? rng_.between(0, 3) : rng_.between(3, 4)));
   return way;
 }
 

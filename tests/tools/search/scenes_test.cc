@@ -10,8 +10,11 @@
 namespace ordeal::search {
 namespace {
 
+using ::testing::AllOf;
 using ::testing::Contains;
+using ::testing::Ge;
 using ::testing::IsSupersetOf;
+using ::testing::Le;
 using namespace imagined;
 
 const FaultRequest kIsolation{"partition", "isolate-one", "one"};
@@ -38,7 +41,9 @@ TEST(SearchScenes, HoldsEachKindOfMessageAcrossAnElectionAndThenInjectsAFault) {
               << "only the receiver's pause avoids an election";
         }
         if (!is_within) {
-          EXPECT_NEAR(later->at.seconds(), end_of(*hold).seconds(), 0.21);
+          const bool would_lose_it = later->request.fault == "power";
+          EXPECT_THAT(later->at - end_of(*hold), AllOf(Ge(would_lose_it ? kBrief * 3 : Duration()),
+                                                       Le(kBrief * (would_lose_it ? 4 : 3))));
         }
       }
     }
