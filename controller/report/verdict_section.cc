@@ -78,7 +78,7 @@ Html valid_words(const ReportFacts& facts) {
 
 Html invalid_words(const ReportFacts& facts) {
   const Html models = models_with(facts, Verdict::kInvalid);
-  const Html violated =
+  Html violated =
       models.empty() ? markup("This run has a violation.") : markup("This run violates {}.", models);
   if (!facts.input.beyond_promise) return violated;
   return violated + markup(" The system does not guarantee that under this plan.");
@@ -193,7 +193,8 @@ std::string version_words(const RunInfo& info, const std::string& program) {
 Html options_html(const ReportFacts& facts) {
   constexpr std::size_t kCharactersMax = 110;
   std::vector<std::string> settings;
-  for (const auto& [name, value] : facts.input.options) settings.push_back(name + "=" + value);
+  settings.reserve(facts.input.options.size());
+  for (const auto& [name, value] : facts.input.options) settings.push_back(fmt::format("{}={}", name, value));
   const std::string all = printable(fmt::format("{}", fmt::join(settings, ", ")));
   const std::string shown = clip(all, kCharactersMax);
   if (shown == all || facts.input.plan_text.empty()) return Content(all);

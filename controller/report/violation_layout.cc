@@ -86,6 +86,7 @@ ViolationLayout lay_out(const HistoryTable& history, const Witness& witness,
   collect_guilty(history, witness, layout);
   if (layout.bars.empty()) return layout;
   std::vector<Span*> spans;
+  spans.reserve(layout.bars.size());
   for (Bar& bar : layout.bars) spans.push_back(&bar);
   static_cast<EventAxis&>(layout) = place_spans(history, spans, faults, nodes);
   return layout;
