@@ -188,6 +188,8 @@ TEST(Copies, NeedRoomOnTheProcessorsAndInMemory) {
 
 TEST(Control, NeedNotLastAsLongAsTheRunIfRestartsHaveCuredItsStalls) {
   ShopScenario scenario = shop_with_all_rounds(Trait::kWorkerStops);
+  scenario.plan.random_faults->only = {"kill db", "long kill db"};
+  scenario.plan.random_faults->gap_min = scenario.plan.random_faults->gap_max = seconds(60);
   ModelShop shop(scenario);
   ModelShop fresh(scenario);
   const campaign::RunResult run = run_model(scenario, 1, shop, &fresh);
