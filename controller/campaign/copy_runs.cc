@@ -22,7 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int kFollowEveryMs = 20;
-/// The first copy's load is measured between these times. Its first round comes after 5 s.
+/// A copy's load is measured at least between these times. The first copy's first round comes after 5 s.
 constexpr Duration kMeasuredFrom = milliseconds(500);
 constexpr Duration kMeasuredUntil = seconds(4);
 
@@ -142,18 +142,24 @@ class CopyRuns {
     }
   }
 
+  /// The first seconds of a load take more than its rounds do. So the figure is renewed once each further
+  /// copy has its load, and for as long as no other starts.
   void measure() {
-    const CopyRun& first = copies_.front();
-    if (needs_ || first.phase != RunPhase::kLoad || first.elapsed < kMeasuredFrom) return;
-    if (!processors_) {
-      processors_ = report::read_processor_time();
-      start_length_ = os::monotonic_now() - began_;
+    const CopyRun& latest = copies_.back();
+    if (latest.phase != RunPhase::kLoad || latest.elapsed < kMeasuredFrom) {
+      processors_.reset();
+      return;
     }
-    if (first.elapsed < kMeasuredUntil) return;
+    if (!processors_) processors_ = report::read_processor_time();
+    if (latest.elapsed < kMeasuredUntil) return;
+    if (!needs_) {
+      needs_ = {.memory_bytes = memory_before_ - std::min(memory_before_, os::available_memory())};
+      start_length_ = os::monotonic_now() - began_ - latest.elapsed;
+    }
     const report::ProcessorTime now = report::read_processor_time();
-    const std::uint64_t ticks = now.all - processors_->all;
-    needs_ = {ticks == 0 ? 1 : static_cast<double>(now.busy - processors_->busy) / static_cast<double>(ticks),
-              memory_before_ - std::min(memory_before_, os::available_memory())};
+    const std::uint64_t ticks = (now.all - processors_->all) * copies_.size();
+    if (ticks > 0)
+      needs_->busy_share = static_cast<double>(now.busy - processors_->busy) / static_cast<double>(ticks);
   }
 
   /// A start takes far more of the machine than the load, so only one copy starts at a time.
