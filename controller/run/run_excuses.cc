@@ -15,15 +15,13 @@ namespace ordeal {
 /// `was_stopped`: a fault has stopped the node lately, and no earlier news has told of that.
 RunLoop::State::Exit RunLoop::State::judge_exit(const NodeDeath& death, bool was_stopped) const {
   const NodeId node = death.node;
-  if (faults.has_restarted_cold()) return Exit::kAfterTheChecks;
+  // The news may come only after the heal.
+  const bool is_planned = death.outside && node != troubled && (faults.may_have_killed(node) || was_stopped);
+  if (faults.has_restarted_cold()) return is_planned ? Exit::kAskedFor : Exit::kAfterTheChecks;
   if (!death.cause.empty()) return Exit::kByPlatform;
   if (faults.members().is_outside(node) && !death.bad_access)
     return death.outside ? Exit::kAskedFor : Exit::kOfNonMember;
-  if (death.outside) {
-    // The news may come only after the heal.
-    const bool is_planned = faults.may_have_killed(node) || (was_stopped && death.lead > Duration());
-    return is_planned && node != troubled ? Exit::kAskedFor : Exit::kFromOutside;
-  }
+  if (death.outside) return is_planned ? Exit::kAskedFor : Exit::kFromOutside;
   const bool is_damaged = faults.has_damaged(node) || stopped_nodes.contains(node);
   if (is_damaged && !death.bad_access) return Exit::kAtDamage;
   // A program that is refused memory may use the null pointer, but no error of a disk leads to that.
@@ -44,8 +42,11 @@ RunLoop::State::Exit RunLoop::State::judge_exit(const NodeDeath& death, bool was
 }
 
 void RunLoop::State::on(const NodeDeath& death) {
+  // Every environment polls for ends, so the examiner's own restart can be over before the news of its stop.
+  constexpr Duration kNewsDelay = seconds(2);
   const bool was_stopped =
-      death.cause.empty() && faults.take_untold_end(death.node, now.monotonic - death.lead);
+      death.cause.empty() &&
+      faults.take_untold_end(death.node, now.monotonic - std::max(death.lead, kNewsDelay));
   switch (const Exit exit = judge_exit(death, was_stopped)) {
     case Exit::kAskedFor:
       if (!death.words.empty())

@@ -132,6 +132,13 @@ TEST(Evidence, ALoginThatExpiresAfterTheFinalCountIsRenewedToo) {
   EXPECT_EQ(outcome_of_shop(run_shop(draw_shop(Trait::kExpiringLogin, 7631), 7631).verdict), "valid");
 }
 
+TEST(Evidence, LateNewsOfTheExaminersOwnStopIsNoCrash) {
+  ShopScenario scenario = draw_shop(Trait::kCacheHidesLoss, 1);
+  scenario.restart_delay = seconds(1);
+  scenario.tells_stops_late = true;
+  EXPECT_EQ(run_shop(scenario, 1).verdict.verdict, report::RunVerdict::kInvalid);
+}
+
 TEST(Evidence, ALongOutageComesLastAndHasItsOwnName) {
   const report::VerdictRecord record = run_shop(draw_shop(Trait::kGivesUp, 1), 1).verdict;
   EXPECT_EQ(record.rounds.back().name, "long kill db");

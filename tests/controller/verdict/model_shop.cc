@@ -193,6 +193,7 @@ void ModelShop::restart(const FaultSpec& spec, const std::string& /*why*/, Durat
   const bool is_slow = has(Trait::kSlowCacheHidesLoss) || has(Trait::kLastCacheHidesLoss);
   const Duration delay = is_slow ? seconds(20) : scenario_.restart_delay;
   for (const NodeId node : nodes_concerned(spec)) down_until_[node] = stays_away ? kUntilHealed : now + delay;
+  if (scenario_.tells_stops_late) untold_stops_[nodes_concerned(spec).front()] = now + milliseconds(300);
   if (has(Trait::kLastCacheHidesLoss) && nodes_concerned(spec).front() != NodeId(2)) return;
   if (has_cache() && is_shaken_) std::fill_n(invoices_.begin(), missed_from_, 0);
   is_shaken_ = has_stopped_ = false;
@@ -254,6 +255,10 @@ void ModelShop::work(Duration now) {
 
 std::vector<RunInput> ModelShop::poll(Duration now) {
   work(now);
+  if (!untold_stops_.empty() && untold_stops_.begin()->second <= now) {
+    const NodeId node = untold_stops_.extract(untold_stops_.begin()).key();
+    return {NodeDeath{.node = node, .how = "signal 15", .words = "", .outside = true}};
+  }
   if (!scenario_.is_busy || now < polled_ + seconds(1)) return {};
   return {MachineBusy{now - std::exchange(polled_, now)}};
 }

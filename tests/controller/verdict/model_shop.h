@@ -63,11 +63,12 @@ enum class Trait : std::uint8_t {
 
 struct ShopScenario : Scenario {
   Trait trait = Trait::kPlain;
-  bool loses_once = false;    ///< only at the first return of the database
-  bool is_busy = false;       ///< the machine
-  std::int64_t capacity = 0;  ///< of a quota, a page or a capped table
-  Duration period;            ///< of a login or a warm-up
-  Duration count_time;        ///< as the client program reports it for each count of the marks
+  bool loses_once = false;        ///< only at the first return of the database
+  bool tells_stops_late = false;  ///< the news of a restart's stop comes after its start
+  bool is_busy = false;           ///< the machine
+  std::int64_t capacity = 0;      ///< of a quota, a page or a capped table
+  Duration period;                ///< of a login or a warm-up
+  Duration count_time;            ///< as the client program reports it for each count of the marks
 };
 
 [[nodiscard]] ShopScenario draw_shop(Trait trait, std::uint64_t seed);
@@ -112,6 +113,7 @@ class ModelShop final : public ModelSystem {
   const ShopScenario& scenario_;
   std::map<NodeId, Duration> down_until_;
   std::set<NodeId> paused_;
+  std::map<NodeId, Duration> untold_stops_;  ///< and when each is told
   Table orders_;
   Table jobs_;
   Table invoices_;
