@@ -311,7 +311,9 @@ class MarkCounts final : public CommandWatch {
     // What a count sees during a fault says nothing.
     if (!wait_ || reply.request.sent < wait_->began || !is_quiet_since(reply.request.sent)) return;
     const Duration taken = milliseconds(detail_number(answer, "database_ms"));
-    rest_until_ = now + std::max(kCountRest, stage_ == Stage::kFinal ? taken * 3 : Duration());
+    // The first final count has surveyed the containers too, which the next one will not.
+    const bool rests_long = stage_ == Stage::kFinal && !is_first_final_count();
+    rest_until_ = now + std::max(kCountRest, rests_long ? taken * 3 : Duration());
     if (reply.completion.type != OpType::kOk || answer.find("places") == nullptr)
       return take_failure(reply, now, output);
     const MonotonicTime previous = std::exchange(wait_->counted, reply.request.sent);
@@ -361,9 +363,7 @@ class MarkCounts final : public CommandWatch {
 
   [[nodiscard]] bool is_delayed(MonotonicTime now) const {
     if (!nodes_.starting_until(now) || stage_ != Stage::kFinal) return nodes_.starting_until(now).has_value();
-    const auto outage = nodes_.postponed_until() > now
-                            ? nodes_.first_outage().transform([&](auto time) { return at(time); })
-                            : std::nullopt;
+    const auto outage = nodes_.outage_behind_delay(now).transform([&](auto time) { return at(time); });
     return may_delay_writes({at(healed_at_), nodes_.starting_nodes(now), outage}, footprints_, plan_,
                             connections_);
   }

@@ -66,8 +66,10 @@ class EntryNodes {
     first_outage_ = first_outage_.value_or(outage_began);
     postponed_until_ = until;
   }
-  [[nodiscard]] std::optional<MonotonicTime> first_outage() const { return first_outage_; }
-  [[nodiscard]] std::optional<MonotonicTime> postponed_until() const { return postponed_until_; }
+  /// While the limits are postponed: when the first long outage began.
+  [[nodiscard]] std::optional<MonotonicTime> outage_behind_delay(MonotonicTime now) const {
+    return postponed_until_ > now ? first_outage_ : std::nullopt;
+  }
   /// The restarted nodes that are within their start_timeout.
   [[nodiscard]] std::vector<NodeId> starting_nodes(MonotonicTime now) const;
   /// Earlier answers no longer show that a node is alive.

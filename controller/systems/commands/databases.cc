@@ -40,15 +40,15 @@ std::vector<std::string> stated_names(const Source& source, const Settings& sett
 Status Databases::survey(const Settings& settings, MonotonicTime deadline) {
   shell_.set_deadline(deadline);
   surveyed_.reset();
-  const std::vector<Source> earlier = std::exchange(survey_, {}).sources;
-  Result<Survey> found = survey_containers(shell_, readers_, settings);
+  const Survey earlier = std::exchange(survey_, {});
+  Result<Survey> found = survey_containers(shell_, readers_, settings, earlier);
   if (!found.ok()) return found.error();
   survey_ = *std::move(found);
   names_.load();
   names_.assign(settings, survey_.sources);
   for (Source& source : survey_.sources) {
-    const auto old = std::ranges::find(earlier, source.database, &Source::database);
-    if (old != earlier.end()) keep_findings(old->tables, source.tables);
+    const auto old = std::ranges::find(earlier.sources, source.database, &Source::database);
+    if (old != earlier.sources.end()) keep_findings(old->tables, source.tables);
   }
   if (Status fits = check_sizes(survey_); !fits.ok()) return fits;
   surveyed_ = settings.containers;

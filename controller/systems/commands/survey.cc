@@ -38,8 +38,8 @@ bool lacks_tables(const Source& source) {
 class Surveyor {
  public:
   Surveyor(const ContainerShell& shell, const std::vector<std::unique_ptr<Reader>>& readers,
-           const Settings& settings)
-      : shell_(shell), readers_(readers), settings_(settings) {}
+           const Settings& settings, const Survey& earlier)
+      : shell_(shell), readers_(readers), settings_(settings), earlier_(earlier) {}
 
   Result<Survey> survey() && {
     for (const Container& container : settings_.containers) {
@@ -59,6 +59,10 @@ class Surveyor {
       return unreadable(container.component, sighting.error());
     if (!has_shell) sighting = Sighting();
     spare_application(*sighting);
+    const bool may_serve =
+        std::ranges::any_of(readers_, [&](const auto& reader) { return reader->is_named_in(*sighting); });
+    const std::set<std::string> ports = sighting->ports;
+    if (!may_serve) spare_foreign_ports(container, *sighting);
     bool has_server = false;
     bool has_database = false;
     for (const std::unique_ptr<Reader>& reader : readers_) {
@@ -71,7 +75,16 @@ class Surveyor {
     }
     // A server is asked by its own client, which only a shell can find.
     if (!has_shell && !has_database) survey_.unread[container.component] = "its image has no shell";
+    if (!may_serve && !has_server && !survey_.unread.contains(container.component))
+      survey_.foreign_ports.emplace_back(container, ports);
     return {};
+  }
+
+  void spare_foreign_ports(const Container& container, Sighting& sighting) const {
+    for (const auto& [tried, ports] : earlier_.foreign_ports) {
+      if (tried == container)
+        std::erase_if(sighting.ports, [&](const std::string& port) { return ports.contains(port); });
+    }
   }
 
   /// A reader tries every port that it is offered, and the application itself must get no stray requests.
@@ -173,6 +186,7 @@ class Surveyor {
   const ContainerShell& shell_;
   const std::vector<std::unique_ptr<Reader>>& readers_;
   const Settings& settings_;
+  const Survey& earlier_;
   Survey survey_;
 };
 
@@ -193,8 +207,8 @@ Status check_size(const Source& source) {
 
 Result<Survey> survey_containers(const ContainerShell& shell,
                                  const std::vector<std::unique_ptr<Reader>>& readers,
-                                 const Settings& settings) {
-  return Surveyor(shell, readers, settings).survey();
+                                 const Settings& settings, const Survey& earlier) {
+  return Surveyor(shell, readers, settings, earlier).survey();
 }
 
 Status check_sizes(Survey& survey) {

@@ -23,13 +23,16 @@ using Unread = std::map<std::string, std::string>;
 struct Survey {
   std::vector<Source> sources;
   Unread unread;
+  /// The ports of a container without a database at which no reader found its server. A web server may keep
+  /// each reader's client waiting for seconds, so the next survey leaves them alone.
+  std::vector<std::pair<Container, std::set<std::string>>> foreign_ports = {};
 };
 
 /// The tables of the result have no places yet. It points to the readers, so they must outlive it.
 /// kInvalidArgument: trying again will not help.
 [[nodiscard]] Result<Survey> survey_containers(const ContainerShell& shell,
                                                const std::vector<std::unique_ptr<Reader>>& readers,
-                                               const Settings& settings);
+                                               const Settings& settings, const Survey& earlier);
 /// Moves each database whose tables are too large together to the unread ones, or fails if it is required.
 /// Requires: the tables have their places, because an ignored table does not count.
 [[nodiscard]] Status check_sizes(Survey& survey);
