@@ -269,7 +269,8 @@ class WordPress(Races):
         self.assertEqual(self.play(1, "--time-limit", "1s"),
                          {("comment", "duplicated", "wp_comments"), ("comment", "lost-update", "wp_posts"),
                           ("post", "wrong-value", "wp_posts"), ("post", "lost-update", "wp_term_taxonomy"),
-                          ("post", "duplicated", "wp_posts"), ("tag", "duplicated", "wp_terms")})
+                          ("post", "duplicated", "wp_posts"), ("tag", "duplicated", "wp_terms"),
+                          ("tag", "duplicated", "wp_term_taxonomy")})
 
 
 class Redmine(Races):
