@@ -113,6 +113,9 @@ class BuiltSite(unittest.TestCase):
                              [line.replace("{{seed}}..{{last_seed}}", "1..1000") for line in written])
             subprocess.run([ordeal, "learn", "start", str(int(number)), "--course", course, "--name", "Ada"],
                            check=True, stdout=subprocess.DEVNULL)
+            # This lesson asks for an edit before its first command.
+            if number == "09":
+                shutil.copytree(SOURCE / "lessons/09-client/solution", course / number, dirs_exist_ok=True)
             for command in commands:
                 if not slow and SLOW_COMMAND.match(command):
                     break  # The later ones may need its files.
