@@ -23,7 +23,8 @@ constexpr std::size_t kEventsPerRunMax = 600;
 constexpr std::uint32_t kLongValueTriesMax = 2;  ///< a busy machine can spoil one
 
 Duration likely_time_of(const Job& job, const Experience& experience) {
-  Duration length;
+  Duration length =
+      job.trials.size() == 1 && job.trials.front().events.empty() ? job.base.time_limit : Duration();
   for (const Trial& trial : job.trials)
     length += likely_length_of(trial.events, experience.timing().recovery);
   return length * job.times + experience.overhead();
@@ -38,6 +39,14 @@ Duration time_for_first_problem(const Experience& experience) {
 /// A list of mostly unconfirmed problems tells little. New ones keep coming, so the aim is above a half.
 bool lags_in_confirming(const std::vector<Problem>& problems) {
   return std::ranges::count_if(problems, &Problem::is_confirmed) * 5 < std::ssize(problems) * 3;
+}
+
+/// Further failures would only lengthen the queue. That is worth working off once plans do repeat here.
+bool has_backlog(const std::vector<Problem>& problems) {
+  constexpr std::ptrdiff_t kWaitingMax = 5;
+  const auto waits = [](const Problem& each) { return !each.is_confirmed() && each.main().shrunk.next; };
+  const auto repeats = [](const Problem& each) { return each.main().shrunk.has_repeated; };
+  return std::ranges::count_if(problems, waits) > kWaitingMax && std::ranges::any_of(problems, repeats);
 }
 
 /// Lower comes first. Only a confirmed problem is listed, and it explains later failures, so a plan that has
@@ -56,14 +65,14 @@ std::size_t turn_of(const Route& route, const Problem& problem, const Planner& p
   const std::size_t steps = shrunk.has_repeated
                                 ? shrunk.keys.size() / 2
                                 : shrunk.keys.size() * 3 + doubts + std::min<std::size_t>(alike, 3);
-  // Each run that shows an outage has to wait for its end.
+  // One long run costs as much as a whole confirmation of another plan. An outage has to be waited for.
   const std::size_t slowness =
       (route.cause.symptom.kind == Symptom::Kind::kOutage ? 4 : 0) +
-      static_cast<std::size_t>(likely_time_of(*shrunk.next, planner.experience()).seconds() / 20);
+      static_cast<std::size_t>(likely_time_of(*shrunk.next, planner.experience()).seconds() / 6);
   // A further plan of a problem tells little, unless it may turn out to be a problem of its own.
   const Route& main = problem.main();
   const bool is_spare =
-      main.shrunk.has_repeated && !need_other_faults(route.cause, main.cause, planner.catalogue());
+      main.shrunk.is_confirmed() && !need_other_faults(route.cause, main.cause, planner.catalogue());
   return steps + slowness + (route.known ? 999 : &route == &main ? 0 : is_spare ? 9 : 1);
 }
 
@@ -402,11 +411,11 @@ std::optional<Job> Planner::next_repetition(const std::vector<Job>& running) con
 }
 
 /// Shrinking gets up to a fifth of the time, and less if new trials would have under five eighths. It gets a
-/// third while many problems are not confirmed. It gets up to half while no new problem appears, and once
-/// every point was tried.
+/// third while many problems are not confirmed. It gets up to half while no new problem appears or many wait
+/// for their turn, and once every point was tried.
 Duration Planner::time_for_shrinking() const {
   const auto [tried, points] = count_points();
-  if (points > 0 && tried == points) return exploring_;
+  if ((points > 0 && tried == points) || has_backlog(problems_)) return exploring_;
   const Duration usual = lags_in_confirming(problems_)
                              ? exploring_ / 2
                              : std::clamp(in_trials_ * 8 / 5 - exploring_, exploring_ / 12, exploring_ / 4);

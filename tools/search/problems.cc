@@ -31,6 +31,12 @@ auto standing_of(const Route& route) {
                     guesses ? -std::ssize(shrunk.keys) : 0, guesses && route.cause.aim);
 }
 
+/// A plan that has met a narrow moment twice by luck may never do so again. It must not stand for a failure
+/// at the exact call.
+bool may_be_luckier(const Route& route, const Cause& cause) {
+  return route.shrunk.has_repeated && !route.shrunk.is_confirmed() && !route.cause.aim && cause.aim;
+}
+
 class RouteFinder {
  public:
   RouteFinder(const Evidence& evidence, const std::vector<KnownSymptom>& known)
@@ -79,8 +85,9 @@ class RouteFinder {
         if (!explores && each.keys.contains(failure.record->key) &&
             evidence_.repeats(failure, each.shrunk.example, false))
           return true;
-        return std::ranges::any_of(suspects,
-                                   [&](const Cause& suspect) { return explains(each, suspect, catalogue_); });
+        return std::ranges::any_of(suspects, [&](const Cause& suspect) {
+          return !may_be_luckier(each, suspect) && explains(each, suspect, catalogue_);
+        });
       });
     if (same == nullptr) same = &add_route(failure);
     if (explores || same->failures == 0) ++same->failures;
@@ -104,7 +111,9 @@ class RouteFinder {
     route.cause = Cause(route.shrunk.events(), route.shrunk.example);
     if (route.shrunk.has_repeated) is_accepted_ = is_known(route.cause, known_);
     route.known = is_accepted_;
-    Route* same = find([&](const Route& each) { return is_same_cause(each.cause, route.cause, catalogue_); });
+    Route* same = find([&](const Route& each) {
+      return !may_be_luckier(each, route.cause) && is_same_cause(each.cause, route.cause, catalogue_);
+    });
     route.keys = route.shrunk.keys;
     if (same == nullptr) return routes_.emplace_back(std::move(route));
     same->keys.merge(route.keys);

@@ -118,6 +118,31 @@ TEST(SearchProblems, AFailureAtAnExactCallIsTriedBeforeALuckyOne) {
   EXPECT_TRUE(planner.problems().front().main().shrunk.has_repeated);
 }
 
+TEST(SearchProblems, APlanThatWasLuckyTwiceHidesNoFailureAtTheExactCall) {
+  Planner planner(imagined_scope(), {});
+  const Bugs luck = {{kAnyFault, crash_in("load")}};
+  meet(planner, kKill, luck);
+  explore(planner, 1, [&](const Job& job) { return imagine_all(job, luck); });
+  const Bugs bugs = {{at_point(kAppend), crash_in("load")}};
+  meet(planner, Events{kill_at(kAppend)}, bugs);
+  shrink_all(planner, bugs);
+  EXPECT_THAT(sentences(planner), ElementsAre(HasSubstr("writes log leads to a crash")));
+}
+
+TEST(SearchProblems, ShrinkingGetsHalfOfTheTimeWhileManyProblemsWait) {
+  Planner planner(imagined_scope(), {});
+  meet(planner, kKill, {{kAnyFault, crash_in("load")}});
+  explore(planner, 1, [&](const Job& job) { return imagine(job, kAnyFault, crash_in("load")); });
+  explore(planner, 100, [&](const Job& job) {
+    Record record = imagine(job, kNoBug);
+    record.sightings.push_back({0, 0, {"", {"read", "never again", ""}}, {}, false, 1});
+    if (job.explores) fail(record, crash_in(std::to_string(job.number)));
+    return record;
+  });
+  const Summary summary = summarise(planner);
+  EXPECT_GT(summary.of_shrinking.seconds() / summary.of_runs.seconds(), 0.45);
+}
+
 TEST(SearchProblems, SymptomsWithTheSameShrunkFaultsBecomeOneProblemThatKeepsItsNumber) {
   Planner planner(imagined_scope(), {});
   const FaultRequest of_leader{"pause", "", "leader"};
