@@ -388,16 +388,18 @@ Job Planner::next(const std::vector<Job>& running, Duration left) {
   return *std::move(job);
 }
 
-/// The plans take turns, because a problem that is still there mostly shows in its first run.
+/// The plans take turns, because a problem that is still there mostly shows in its first run. The confirmed
+/// problems go first, since the others mostly stay undecided.
 std::optional<Job> Planner::next_recheck(const std::vector<Job>& running) const {
   std::optional<Job> first;
-  std::int64_t least = INT64_MAX;
+  std::pair<bool, std::int64_t> least(true, INT64_MAX);
   for (const Recheck& recheck : rechecks_) {
     for (const Recheck::Wish& wish : recheck.wishes) {
       const std::int64_t begun = std::ranges::count(running, wish.job.key(), &Job::key);
-      if (begun >= wish.wanted || wish.made + begun >= least) continue;
+      const std::pair turn(!recheck.plan->origin->was_confirmed, wish.made + begun);
+      if (begun >= wish.wanted || turn >= least) continue;
       first = wish.job;
-      least = wish.made + begun;
+      least = turn;
     }
   }
   return first;

@@ -76,6 +76,20 @@ TEST(Recheck, PlaysOnlyTheProblemThatWasNamed) {
   EXPECT_EQ(summarise(*second).exit_code(), 0);
 }
 
+TEST(Recheck, DecidesTheConfirmedProblemsBeforeItPlaysTheOthers) {
+  const auto first = searched(with({kTwoBugs[0]}));
+  Job once = job_of({kPause});
+  once.number = first->next({}).number;
+  first->add({imagine(once, kAnyFault, crash_in("tick"))});
+  std::vector<std::string> faults;
+  rechecked(*first, [&](const Job& job) {
+    faults.push_back(job.trials.front().events.front().request.fault);
+    return imagine(job, kNoBug);
+  });
+  faults.erase(std::ranges::unique(faults).begin(), faults.end());
+  EXPECT_THAT(faults, ElementsAre("power", "pause"));
+}
+
 TEST(Recheck, ARarerFailureNeedsMorePasses) {
   EXPECT_EQ(passes_needed(3, 3), 6U);
   EXPECT_GT(passes_needed(3, 30), 10 * passes_needed(3, 3));
