@@ -1,6 +1,5 @@
 """Every stored search continues with the same findings."""
 import json
-import signal
 import subprocess
 
 import test_main
@@ -13,20 +12,12 @@ FIRST = "0.4"
 
 class Searches(OnCopy):
     def resume(self):
-        """Stops the search as soon as it has read its folder."""
-        process = self.enterContext(subprocess.Popen(
-            [ORDEAL, *COMMAND, "--json", "--junit", "junit.xml"], cwd=self.folder, env=ENVIRONMENT,
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
-        self.addCleanup(process.terminate)
-        said = ""
-        for line in process.stderr:
-            said += line
-            if line.startswith("page: "):
-                process.send_signal(signal.SIGINT)
-                break
-        out, rest = process.communicate(timeout=200)
-        self.assertIn("continuing: ", said)
-        return subprocess.CompletedProcess(COMMAND, process.returncode, out, said + rest)
+        """The search reads its folder, and has no time for a trial, whose crash could rename a problem."""
+        finished = subprocess.run(
+            [ORDEAL, *COMMAND, "--for", "0.000000001", "--json", "--junit", "junit.xml"], cwd=self.folder,
+            env=ENVIRONMENT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=200)
+        self.assertIn("continuing: ", finished.stderr)
+        return finished
 
     def assert_continues(self, release, reworded=()):
         self.folder = self.top / release
