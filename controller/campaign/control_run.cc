@@ -44,7 +44,7 @@ Result<HistoryTable> play_control(CampaignOptions options, Plan plan, const std:
   const Duration length = plan.control.value().length;
   observer.note(
       NoteKind::kSetup,
-      fmt::format("control: playing at least {:.0f} s of the same load on a fresh copy, "
+      fmt::format("control: running at least {:.0f} s of the same load on a fresh copy, "
                   "{}. --no-control skips this",
                   length.seconds(),
                   plan.fault_events.empty() ? "without faults" : "with a kill in place of the damage"));

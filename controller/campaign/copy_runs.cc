@@ -130,7 +130,7 @@ class CopyRuns {
       if (number > 1 && !copy.is_dismissed && !interrupted() && !board_.records().contains(number) &&
           !board_.shares().unclaimed().empty())
         observer_.note(NoteKind::kCleanup,
-                       fmt::format("copy {} did not come up, so the others play its rounds. See {}", number,
+                       fmt::format("copy {} did not come up, so the others run its rounds. See {}", number,
                                    copy.folder.string()));
     }
     return std::ranges::any_of(copies_, &CopyRun::is_running);
@@ -252,7 +252,7 @@ const char* obstacle_to_copies(const CampaignOptions& options) {
     return "the private copy of a compose file or a chart";
   if (!deals_rounds(plan)) return "a plan whose random faults have `dependencies: true`, as the default plan";
   if (plan.stop_at_violation || plan.rounds_repeat > 1)
-    return "a run that plays each round once, without --tries, --inspect and --stop-at-violation";
+    return "a run in which each round runs once, without --tries, --inspect and --stop-at-violation";
   if (plan.random_faults->outage > Duration() && !plan.random_faults->overtime)
     return "a run without a time limit of your own, because no copy would keep time for the long outages";
   if (plan.expect_limits != LimitsPlan())

@@ -23,7 +23,7 @@ Html marked_rows_html(const Value& example, const std::string& place) {
 
 SectionContent footprints_content(std::span<const Value> examples) {
   if (examples.empty()) return {};
-  Cells heads = {"place"};
+  Cells heads = {"location"};
   for (const Value& example : examples)
     heads.push_back(fmt::format("{}: {}", detail_text(example, "state"), detail_text(example, "mark")));
   std::vector<Cells> rows;

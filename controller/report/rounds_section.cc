@@ -78,9 +78,9 @@ Html failed_rounds_html(const ReportFacts& facts) {
   for (const RoundResult& round : first_failures(all_rounds(facts.verdict))) {
     const std::string command = replay_command(facts.input.info, round);
     if (command.empty()) continue;
-    html +=
-        markup(R"(<p class="repeat"><span>Play round {} alone</span><code data-testid="only">{}</code></p>)",
-               round_label(round), command);
+    html += markup(
+        R"(<p class="repeat"><span>Repeat round {} alone</span><code data-testid="only">{}</code></p>)",
+        round_label(round), command);
     for (const std::string& entry : facts.input.info.system_folder.empty()
                                         ? std::vector<std::string>()
                                         : known_entries(facts.verdict, round))

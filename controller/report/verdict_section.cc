@@ -146,7 +146,7 @@ Html log_quotes(const ReportFacts& facts) {
 Html excused_list(const ReportFacts& facts) {
   Html items;
   for (const Excused& entry : facts.verdict.excused)
-    items += markup("<li>{}. That does not count, because {}.</li>", entry.what, entry.why);
+    items += markup("<li>{}. That is not a violation, because {}.</li>", entry.what, entry.why);
   return titled_list(markup("Excused"), items);
 }
 

@@ -31,7 +31,7 @@ std::string markdown_text(std::string_view text) {
 /// A fence ends only at a line of backticks, and each line here is one command.
 std::string markdown_commands(const std::vector<std::string>& commands) {
   if (commands.empty()) return "";
-  std::string out = "To play a failed round alone:\n\n```sh\n";
+  std::string out = "To repeat a failed round alone:\n\n```sh\n";
   for (const std::string& command : commands) out += terminal_text(command, kSummaryTextMax) + "\n";
   return out + "```\n\n";
 }

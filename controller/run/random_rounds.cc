@@ -281,7 +281,7 @@ bool RandomRounds::recovered(MonotonicTime now, RunOutput& output) {
   std::optional<Value::Map> repeated = std::exchange(late_round_, std::nullopt);
   const bool has_time = random_.overtime || now + due_.length <= load_limit_;
   if (overdue_since_ && !restarted_ && !repeated && has_time) {
-    output.notes.push_back(round_words() + ": recovered late, so it is played once more");
+    output.notes.push_back(round_words() + ": recovered late, so it is repeated once");
     late_round_ = span_of_round(now);
     begin_round(now);
     return true;

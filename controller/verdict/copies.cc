@@ -58,9 +58,9 @@ class Join {
     std::erase_if(run_.unchecked, [&](const Unchecked& entry) { return !holds_for_run(entry); });
     for (const auto& [number, record] : records_) {
       if (!record.ok()) {
-        run_.vacuous.emplace_back("copy-lost",
-                                  fmt::format("copy {} had rounds to play, and has no verdict: {}", number,
-                                              record.error().message));
+        run_.vacuous.emplace_back(
+            "copy-lost",
+            fmt::format("copy {} had rounds to run, and has no verdict: {}", number, record.error().message));
       } else if (number != leader_) {
         add(number, *record);
       }

@@ -139,7 +139,7 @@ Result<Plan> plan_damage_control(const RoundFacts& facts, const FaultRecord& dam
   };
   if (std::ranges::any_of(facts.faults, may_have_helped))
     return Error{ErrorCode::kUnsupported,
-                 "another fault may have added to the damage. Play the damage alone"};
+                 "another fault may have added to the damage. Inject the damage alone"};
   std::vector<std::string> names(damage.nodes.size());
   std::ranges::transform(damage.nodes, names.begin(), node_name);
   const Duration at = milliseconds(std::max(damage.asked - load_phase(facts.info)->from, Duration()).ms());

@@ -100,7 +100,7 @@ class KnownSymptoms {
         if (count_accepting(anomaly) <= std::ptrdiff_t{anomaly.last_round - anomaly.first_round})
           return fmt::format(
               "the symptom `{}` may come from any of the rounds {} to {}, and only some of them have it as "
-              "known. Play the others with --only",
+              "known. Run the others with --only",
               symptom, anomaly.first_round, anomaly.last_round);
         const auto accepts = [&](const RoundResult& later) { return find_entry(later, anomaly) != nullptr; };
         if (anomaly.of_data && !anomaly.exact &&

@@ -33,7 +33,7 @@ void judge_share_probe(const RoundFacts& facts, std::size_t line, FindingBuilder
   if (after.served > 0 && !refuses_more(before, after) && refuses_many(after)) {
     decision.vacuous.emplace_back(
         "share-unproven",
-        what + ". That is too little evidence to accuse it. Raise the rate or expect.recovery");
+        what + ". That is too little evidence for a violation. Raise the rate or expect.recovery");
     return;
   }
   if (after.served == 0 || !refuses_more(before, after))

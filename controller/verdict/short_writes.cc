@@ -54,7 +54,7 @@ std::vector<UnexplainedExit> unexplained_exits(const RoundFacts& facts) {
     exits.push_back(
         {event.time,
          fmt::format("{} exited with {} at {:.1f} s. The disk fault only cut writes short, so the {} at "
-                     "{:.1f} s may be the cause. Play each of these faults alone",
+                     "{:.1f} s may be the cause. Inject each of these faults alone",
                      node, detail_text(event.value, "how"), event.time.seconds(), other->kind,
                      other->asked.seconds())});
   }

@@ -54,7 +54,7 @@ class Till(Application):
         self.run_till(1, "1 round: 1 failed", mode=mode, plan=kill(target), lines=rules)
         self.assertEqual(json.loads(self.stored("verdict.json"))["findings"][0]["anomaly"], anomaly)
         self.run_till(0, mode=mode, plan=kill(target), lines=rules, fixed=True)
-        self.assertNotIn("the footprint lacks that place", " ".join(self.said.split()))
+        self.assertNotIn("the footprint lacks that location", " ".join(self.said.split()))
         self.assertEqual(self.differences(), [])
         self.run_till(0, mode=mode, plan=kill(target), lines=ignore)
         self.assertEqual(self.differences(), [])

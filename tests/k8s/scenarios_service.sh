@@ -100,7 +100,7 @@ YAML
   sed -i 's|values: \[\]|values: [../values.yaml]|' new/system.yaml
   accused 'hint: .*missing .preStop' --system new
   says 'hint: to accept that a single replica'
-  says 'round [0-9]+: these do not count: it lost'
+  says 'round [0-9]+: not a violation: it lost'
   sed -i 's|^\( *\)imagePullPolicy: .*|&\n\1lifecycle: {preStop: {sleep: {seconds: 5}}}|' chart/templates/deployment.yaml
   verdict_is 0 --system new
 }

@@ -118,7 +118,7 @@ Result<Replay> Replay::read(std::filesystem::path path) {
   if (!recording.ok()) return invalid_argument(recording.error().message);
   if (recording->protocol != kGuestProtocol || recording->needs.memory_mib == 0)
     return invalid_argument(
-        fmt::format("this Ordeal cannot play {}. Use the one that made the run", kRecordingFile));
+        fmt::format("this Ordeal cannot replay {}. Use the one that made the run", kRecordingFile));
   Result<LoadedHistory> loaded =
       load_history_file(run.directory / report::file_names::kHistory,
                         {.format = "jsonl", .memory_bytes = UINT64_MAX, .check_names = false});

@@ -24,7 +24,7 @@ std::string why_no_footprint(const Footprints& footprints, const Footprints::Cou
         footprint_text(stated), last);
   if (!footprints.uneven().empty())
     return fmt::format(
-        "the first writes left different numbers of marks in each place. The last one left {}. "
+        "the first writes left different numbers of marks in each location. The last one left {}. "
         "Make each write store its $MARK in the same way, and let `read` print all of them",
         last);
   return "no mark of the first writes was found anywhere. Make `write` store $MARK as text, and fail on a "
@@ -112,7 +112,7 @@ Result<std::optional<FootprintBaseline::Learned>> FootprintBaseline::conclude(
   for (const auto& [place, count] : soft) names.emplace_back(place);
   if (!soft.empty()) line[kSoftPlace] = std::move(names);
   const char* doubt =
-      soft.contains(kReadPlace) ? ", where other counts only differ" : ", which may be a cache";
+      soft.contains(kReadPlace) ? ", where another count is only a warning" : ", which may be a cache";
   return std::optional(
       Learned{std::move(line), fmt::format("footprint: each write leaves {}{}", footprint_text(right),
                                            soft.empty() ? "" : ". Also " + footprint_text(soft) + doubt)});

@@ -551,10 +551,10 @@ class MarkCounts final : public CommandWatch {
       append(kDifferences, *found.as_map(), now, output);
     append(kMarksSettled, std::move(line), now, output);
     if (footprints_.checked().empty())
-      tally_.blame("no-footprint",
-                   "marks left every place while no fault was active, as they leave a queue or a page of the "
-                   "latest entries. Let `read` print all writes. If they must stay, state `footprint` in "
-                   "system.yaml");
+      tally_.blame(
+          "no-footprint",
+          "marks left every location while no fault was active, as they leave a queue or a page of the "
+          "latest entries. Let `read` print all writes. If they must stay, state `footprint` in system.yaml");
     stage_ = Stage::kDone;
   }
 

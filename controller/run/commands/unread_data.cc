@@ -21,7 +21,7 @@ void name_unread_data(const Value& answer, const Dependencies& connections, Tall
       return each.second == component && each.first != component;
     };
     if (std::ranges::any_of(connections, calls_it) || std::ranges::count(with_volumes, component) > 0)
-      names["Ordeal found no store there that it can read"].push_back(component);
+      names["Ordeal found no database there that it can read"].push_back(component);
   }
   for (const auto& [why, all] : names)
     tally.leave_unchecked(

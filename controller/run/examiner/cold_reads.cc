@@ -56,7 +56,7 @@ void ColdReads::begin(ColdSample sample, std::vector<NodeId> restarts, Monotonic
   sample_ = std::move(sample);
   restarts_ = std::move(restarts);
   if (!plan_.may_play_control && !plan_.control)
-    return give_up("only a run that may play a control restarts nodes for that");
+    return give_up("Ordeal restarts nodes for that only if it can run a control");
   restarts_expected_ = faults_.counts().restarts;
   answers_show_start_ = nodes_.entries_show_start(now);
   rests_until_ = now + kLogsArriveWithin;

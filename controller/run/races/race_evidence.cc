@@ -253,12 +253,12 @@ std::string RaceEvidence::why_untestable() const {
             "up, make a new one in its `before`",
             terminal_text(play->errors.front(), 400));
     }
-    return "it was not played often enough in turn with the same replies";
+    return "too few serial attempts got the same replies";
   }
   if (!tables().empty()) return {};
   if (!touched_.empty())
     return fmt::format(
-        "its change of {} is never the same, even when it is sent in turn. If it depends on "
+        "its effect on {} is never the same, even when it is sent serially. If it depends on "
         "earlier requests, let its `before` make something new to act on",
         fmt::join(touched_, ", "));
   const std::vector<std::string>& caches = plays_.back().reading.caches;

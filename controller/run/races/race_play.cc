@@ -43,7 +43,7 @@ void json_fields(JsonFields& json, RacePlay& play) {
   json.field("request", play.request);
   if (json.word("senders", play.senders, Senders::kTwoMarks, senders_word) ||
       json.word("timing", play.timing, Timing::kLostReply, timing_word))
-    json.refuse("it is a play of an unknown kind");
+    json.refuse("it is an attempt of an unknown kind");
   json.field_if_set("sample", play.is_sample);
   json.field_if(play.call.has_value(), "call", play.call);
   json.field("began", play.began);

@@ -228,7 +228,7 @@ void RaceSchedule::give_up(const std::string& why) {
   const std::string request = round_.value().request;
   const std::string text = fmt::format("the further races of `{}`, because {}", request, why);
   tally_.leave_unchecked("request-untested", text);
-  tally_.blame_in_the_end("request-untested", "Ordeal could not play " + text);
+  tally_.blame_in_the_end("request-untested", "Ordeal could not test " + text);
   for (std::deque<RacePlay>* queue : {&races_, &lost_replies_, &reads_})
     std::erase_if(*queue, [&](const RacePlay& each) { return each.request == request; });
 }

@@ -242,7 +242,7 @@ Status check_commands(const SystemDescription& system, const Plan& plan) {
     return invalid_argument("`check` cannot be used with a workload of locks. Remove it, or choose another");
   if (plays_races(plan) && plan.system.is_attached)
     return invalid_argument(
-        "races are played only in a private copy, because they leave wrong data. Run without --attach");
+        "races leave wrong data behind, so they cannot run in an attached deployment. Run without --attach");
   if (!system.commands || !(counts_marks(plan) || plays_races(plan)) ||
       system.commands->lines.contains("read") || (system.source && !plan.system.is_attached))
     return {};

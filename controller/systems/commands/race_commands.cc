@@ -67,7 +67,7 @@ Result<Value::Map> RaceCommands::begin_play(const CommandShell& shell, const Val
 Result<Value::Map> RaceCommands::read_change(const CommandShell& shell, const Value& request,
                                              MonotonicTime deadline) {
   latest_.reset();
-  if (!before_) return Error{ErrorCode::kUnavailable, "the program that reads the stores was replaced"};
+  if (!before_) return Error{ErrorCode::kUnavailable, "the program that reads the databases was replaced"};
   Result<Dump> now = dump(shell, deadline);
   if (!now.ok()) return now.error();
   latest_ = *std::move(now);

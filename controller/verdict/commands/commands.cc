@@ -83,7 +83,7 @@ void name_unchecked_places(const Footprints& footprints, const std::set<std::str
   std::vector<std::string> uneven = footprints.uneven();
   std::erase_if(uneven, [&](const std::string& place) { return told.contains(place); });
   leave(uneven,
-        "the footprint lacks that place. If each write belongs there, state `footprint` in system.yaml");
+        "the footprint lacks that location. If each write belongs there, state `footprint` in system.yaml");
 }
 
 /// For the report: what this write has left at each checked place.
@@ -158,7 +158,7 @@ Finding judge_footprints(const RoundFacts& facts, const Footprints& footprints) 
   const std::vector<std::size_t> settled = nemesis_lines(history, kMarksSettled);
   if (settled.empty() || footprints.checked().empty()) {
     builder.give_up(settled.empty() ? "the history has no final count of the marks"
-                                    : "no place keeps the marks");
+                                    : "no location keeps the marks");
     return std::move(builder).finish("");
   }
   const Value final_line = history.op(settled.back()).value;

@@ -83,7 +83,8 @@ std::string habit_symptom(const Footprints& footprints, const std::string& place
   if (habit == Habit::kErrs) return fmt::format("{} loses or doubles some writes. {}", name, advice);
   if (habit == Habit::kDropsOldest && footprints.checked().empty())
     return fmt::format(
-        "{} drops earlier writes, as a page does, and no other place keeps them. Let `read` print all writes",
+        "{} drops earlier writes, as a page does, and no other location keeps them. "
+        "Let `read` print all writes",
         name);
   return {};
 }
@@ -135,7 +136,7 @@ std::optional<Op> control_of(const HistoryTable& history) {
 
 std::string why_control_failed(const HistoryTable& history) {
   const std::optional<Op> control = control_of(history);
-  if (!control) return "none was played";
+  if (!control) return "no control was run";
   return control->error.empty() ? "the control ended early. The folder `control` of the run has its logs"
                                 : terminal_text(control->error, 500);
 }

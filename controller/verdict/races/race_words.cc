@@ -34,7 +34,7 @@ std::string effect_words(const RaceDifference& difference) {
     return fmt::format("{} {} {} {} instead of {}", aspect == Aspect::kAdded ? "added" : "removed",
                        plural(count(difference.found), "row"), aspect == Aspect::kAdded ? "to" : "from",
                        table, count(difference.right));
-  if (aspect == Aspect::kError) return "met an error that they do not meet in turn";
+  if (aspect == Aspect::kError) return "got an error that no serial attempt had";
   if (aspect == Aspect::kDistinct)
     return fmt::format("added rows to {} with {} of {} instead of {}", table,
                        plural(count(difference.found), "value"), column, count(difference.right));

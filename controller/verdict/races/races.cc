@@ -270,7 +270,7 @@ void name_shared_connections(const PlayedRaces& races, FindingBuilder& builder) 
 void judge_races(const RoundFacts& facts, Decision& decision) {
   const PlayedRaces races(facts.history);
   FindingBuilder builder(kRaces);
-  if (races.is_damaged) builder.give_up("the history has a play that this release cannot read");
+  if (races.is_damaged) builder.give_up("the history has an attempt that this release cannot read");
   std::map<std::string, std::string> left_out;
   for (const auto& [request, evidence] : races.requests) {
     for (const RacePlay& play : evidence.plays())
@@ -307,14 +307,14 @@ void judge_races(const RoundFacts& facts, Decision& decision) {
   });
   builder.count("trials", trials);
   if (trials == 0 && decision.vacuous.empty())
-    decision.vacuous.emplace_back("request-untested", "no trial was played");
+    decision.vacuous.emplace_back("request-untested", "no trial was run");
   const auto tested = std::ranges::count_if(
       races.requests, [](const auto& each) { return each.second.why_untestable().empty(); });
   Finding finding =
-      std::move(builder).finish(fmt::format("{} of {} left what the same requests leave in turn",
+      std::move(builder).finish(fmt::format("{} of {} left what the same requests leave one after the other",
                                             plural(trials, "trial"), plural(tested, "request")));
   if (violations > 0)
-    finding.why = fmt::format("{} in {}", plural(violations, "finding"), plural(trials, "trial"));
+    finding.why = fmt::format("{} in {}", plural(violations, "violation"), plural(trials, "trial"));
   if (trials > 0 || races.is_damaged) return decision.findings.push_back(std::move(finding));
   decision.unchecked.insert(decision.unchecked.end(), finding.unchecked.begin(), finding.unchecked.end());
 }

@@ -90,7 +90,7 @@ std::string ChangeWords::losses(const ChangeRequests& requests) const {
 }
 
 std::string ChangeWords::uncounted_losses(const ChangeRequests& requests) {
-  return "these do not count: it " + loss_words(requests);
+  return "not a violation: it " + loss_words(requests);
 }
 
 std::string ChangeWords::failures_in_stall() const {
@@ -116,7 +116,8 @@ Unchecked ChangeWords::without_service() const {
 
 Unchecked ChangeWords::mixed_workloads() const {
   return all_requests(
-      "not all are rolling Deployments with enough replicas. To count them, add `expect: {lossless: true}`");
+      "not all of its workloads are rolling Deployments with enough replicas. To make a lost request "
+      "fail the run, add `expect: {lossless: true}`");
 }
 
 Unchecked ChangeWords::all_in_other_faults() const {
@@ -151,7 +152,7 @@ Unchecked ChangeWords::only_connections() {
 Unchecked ChangeWords::not_process_one() const {
   return {"change-process",
           fmt::format("how the program stops as process 1 during {}, because other faults needed Ordeal's "
-                      "supervisor. Give the change a round or a plan of its own",
+                      "supervisor. Give the planned change a round or a plan of its own",
                       name_)};
 }
 

@@ -75,7 +75,7 @@ TEST(PlannedChange, MustLoseNoRequest) {
 TEST(PlannedChange, OfAnotherWorkloadMayLoseRequestsUnlessThePlanForbidsIt) {
   Rollout rollout;
   rollout.measured["lossless"] = false;
-  EXPECT_THAT(rollout.verdict(), StartsWith("these do not count: it lost"));
+  EXPECT_THAT(rollout.verdict(), StartsWith("not a violation: it lost"));
   rollout.plan.expect_lossless = true;
   EXPECT_THAT(rollout.verdict(), HasSubstr("requests-dropped"));
   rollout.measured["lossless"] = true;

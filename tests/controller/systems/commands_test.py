@@ -183,11 +183,11 @@ class Long(Commands):
         self.run_toy(1, commands, "Lost write", "has 1 mark missing in", mode="forgets")
 
     def test_a_page_of_the_latest_writes_proves_nothing(self):
-        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place")
+        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every location")
 
     def test_such_a_page_is_not_accused_if_it_fills_up_only_during_a_fault(self):
         events = [{"at": "0s", "for": "2500ms", "fault": "cpu"}]
-        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every place",
+        self.run_toy(2, {"write": WRITE, "read": 'curl -fsS "$URL/latest"'}, "marks left every location",
                      events=events)
 
     def test_a_first_page_accuses_nobody(self):

@@ -77,8 +77,9 @@ TEST_F(CouponRaces, AFindingNamesEachTableAndLeadsWithTheWriteThatRaces) {
 TEST_F(CouponRaces, AnErrorAtOnceOnlyDiffers) {
   add({"at once", "", Senders::kSameMark, Timing::kAtOnce}, 1, {"", "ended with error: 500"});
   EXPECT_EQ(finding().verdict, Verdict::kValid);
-  EXPECT_THAT(texts(),
-              ElementsAre(HasSubstr("not meet in turn. They were sent at once. One ended with error: 500")));
+  EXPECT_THAT(
+      texts(),
+      ElementsAre(HasSubstr("no serial attempt had. They were sent at once. One ended with error: 500")));
 }
 
 TEST_F(CouponRaces, TheSummaryHasEachFinding) {

@@ -103,7 +103,7 @@ void add_changes(const Target& target, FaultSupport& support) {
       target.holds_data || target.forgets ? ". Data outside persistent volumes is ERASED" : "";
   add("rollout", target.why_no_rollout,
       "all pods of the workload are REPLACED, and that is not undone" + loss);
-  add("evict", {}, "the pod is DELETED as soon as its budget allows" + loss);
+  add("evict", {}, "the pod is DELETED as soon as its PodDisruptionBudget allows" + loss);
   add("scale", target.why_no_scale, "the replicas are restored at the heal, but pods may be REPLACED" + loss);
   support.kinds["upgrade"].detail = "it works only in a copy, because it could not be undone";
   support.places = Status();
