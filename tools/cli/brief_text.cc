@@ -267,7 +267,7 @@ std::string reservations_text(const report::VerdictRecord& verdict) {
   // Any other run has a line that matters more, and often says the same.
   if (verdict.verdict == report::RunVerdict::kValid) {
     for (const report::Excused& entry : verdict.excused)
-      out += fmt::format("excused: {}. That does not count, because {}\n", terminal_text(entry.what, 500),
+      out += fmt::format("excused: {}. That is not a violation, because {}\n", terminal_text(entry.what, 500),
                          terminal_text(entry.why, 500));
   }
   std::vector<Unchecked> unchecked = verdict.unchecked;

@@ -21,11 +21,11 @@ std::string step_after_violation(const campaign::CampaignOptions& run, const cam
   const auto is_other = [&](const report::RoundResult& round) { return round.name != rounds.front().name; };
   const bool was_alone = std::ranges::none_of(rounds, is_other);
   if (plays_races(run.plan) && run.plan.races.only.empty())
-    return next_line("open the report in a browser, which draws the calls of each finding");
+    return next_line("open the report in a browser, which draws the calls of each violation");
   if (!failed.empty() && !was_alone && !run.plan.is_inspected && !plays_races(run.plan)) {
     const bool has_copy = run.system->application() != nullptr;
-    return next_line(has_copy ? "play a failed round alone. Add --inspect to look into the copy afterwards"
-                              : "open the report in a browser, or play a failed round alone") +
+    return next_line(has_copy ? "repeat a failed round alone. Add --inspect to look into the copy afterwards"
+                              : "open the report in a browser, or repeat a failed round alone") +
            replay_text(result);
   }
   if (failed.empty() || (!is_application && run.plan.system.known.empty()))
@@ -50,7 +50,7 @@ std::string step_after_valid_run(const Plan& plan, const report::VerdictRecord& 
   if (plan.rounds_repeat == 1 && std::ranges::contains(record.unchecked, "few-tries", &Unchecked::code))
     return "one try can miss a failure. To see whether it is gone, add --tries 20";
   if (!(plan.random_faults ? plan.random_faults->only : plan.races.only).empty())
-    return "play all rounds again, without --only";
+    return "run all rounds again, without --only";
   if (plays_races(plan)) return "add further requests to `requests` (docs/guides/races.md)";
   if (system_kind(plan).can_be_simulated && plan.plants.empty())
     return "to see Ordeal catch a bug, run: ordeal run --plan plants/R9 --stop-at-violation";

@@ -128,7 +128,7 @@ int shrink_command(ShrinkFlags flags) {
              fit_output(printable(fmt::format(
                             "{}\n{}The plan has {}{}, and {}.\n", shrunk.sentence, steps,
                             plural(shrunk.faults, "fault"),
-                            shrunk.repeat == 1 ? "" : fmt::format(", played up to {} times", shrunk.repeat),
+                            shrunk.repeat == 1 ? "" : fmt::format(", injected up to {} times", shrunk.repeat),
                             shrunk.rate_text())),
                         0));
   print_line("plan: " +

@@ -287,7 +287,7 @@ Status take_seeds(RunCommandOptions& options) {
 
 void add_round_options(CLI::App& command, RunCommandOptions& options) {
   add_value(command, "--only", "NAME", options.plan.only,
-            "Play only the rounds of this name, such as 'kill db' or 'partition *'. May be repeated.")
+            "Run only the rounds of this name, such as 'kill db' or 'partition *'. May be repeated.")
       ->allow_extra_args(false);
   add_value(command, "--skip", "NAME", options.plan.skip,
             "Leave out the rounds of this name, such as 'long *'. May be repeated.")
@@ -298,13 +298,13 @@ void add_round_options(CLI::App& command, RunCommandOptions& options) {
                 "shell in each component, and waits for Ctrl-C.")
       ->excludes("--test-count", "--seeds", "--shard", "--parallel");
   add_number(command, "--tries", {1, 100}, options.tries,
-             "Play each round up to this many times, and stop at the first failure. The rounds of an "
+             "Run each round up to N times, and stop at the first failure. The rounds of an "
              "application's default plan share one copy. Any other plan gets a run for each try.")
       ->excludes("--test-count", "--seeds");
   add_number(
       command, "--copies", {1, campaign::kCopiesMax}, options.copies,
-      "Play an application's rounds on up to this many private copies side by side. Default: as many as "
-      "the machine has room for if the default plan runs whole in Docker, and otherwise 1.");
+      "Spread an application's rounds over at most N private copies that run side by side. Default: as "
+      "many as the machine has room for if the default plan runs whole in Docker, and otherwise 1.");
 }
 
 void take_tries(RunCommandOptions& options, Plan& plan) {
@@ -506,7 +506,7 @@ void add_races_command(CLI::App& app, const std::vector<std::string>& argv, std:
   CLI::App& command = *app.add_subcommand("races",
                                           "Find an application's races. Sends each request twice, holds the "
                                           "first at each call to a database, and "
-                                          "compares the data with what the two leave in turn.");
+                                          "compares the data with what the two leave one after the other.");
   const auto options = std::make_shared<RunCommandOptions>();
   options->argv = argv;
   PlanOptions& plan = options->plan;
@@ -517,10 +517,9 @@ void add_races_command(CLI::App& app, const std::vector<std::string>& argv, std:
       ->required();
   add_value(command, "--set", "KEY=VALUE", plan.settings, "Set an option of the system. May be repeated.");
   add_value(command, "--time-limit", "TIME", plan.time_limit,
-            "After this time, hold no more calls that only read. All other rounds are played in any case. "
-            "Default: 4m.");
+            "After this time, hold no more calls that only read. All other rounds always run. Default: 4m.");
   add_value(command, "--only", "NAME", plan.only,
-            "Play only the rounds of this name, such as 'sign-up *'. May be repeated.")
+            "Run only the rounds of this name, such as 'sign-up *'. May be repeated.")
       ->allow_extra_args(false);
   add_value(command, "--skip", "NAME", plan.skip,
             "Leave out the rounds of this name, such as '* lose-reply *'. May be repeated.")

@@ -190,8 +190,8 @@ void add_search_command(CLI::App& app, const std::vector<std::string>& argv, std
             "Search for this long, such as 15m or 8h. It may take 30 s more. Default: 1h.")
       ->transform(seconds_from(0, true));
   command.add_flag("--recheck", flags->options.rechecks,
-                   "Play the problems of the latest search against today's build, and report each as fixed, "
-                   "still there or undecided.");
+                   "Try to reproduce the problems of the latest search with today's build, and report each "
+                   "as fixed, still there or undecided.");
   add_number(command, "--problem", {1, UINT32_MAX}, flags->problems,
              "Recheck only problem N. May be repeated.")
       ->needs("--recheck");

@@ -158,7 +158,7 @@ int play_tour(const compare::Tour& tour) {
 std::string usual_tour_environment() {
   const Status possible = env::try_private_namespaces();
   if (possible.ok()) return std::string(env::kDefaultPlace);
-  print_line("This machine allows no namespaces, so the tour plays in the simulator.");
+  print_line("This machine allows no namespaces, so the tour runs in the simulator.");
   print_remark(possible.error().message);
   return kSimulatedTour;
 }

@@ -81,7 +81,7 @@ Result<FailedRun> read_failed_run(std::filesystem::path path) {
                     path.string(), report::file_names::kPlanExecuted));
   if (plays_races(*plan))
     return invalid_argument(
-        "a run of races cannot be shrunk or exported. Its report has the two requests of each finding, their "
+        "a run of races cannot be shrunk or exported. Its report has the requests of each violation, their "
         "calls, and the command that repeats it");
   Result<LoadedHistory> loaded =
       load_history_file(run.directory / report::file_names::kHistory,

@@ -94,7 +94,7 @@ std::string facts_of(const Issue& issue) {
       !issue.shrunk
           ? "Not measured. This is one run"
           : fmt::format(
-                "The plan {}. Each run plays the faults {}", issue.shrunk->rate_text(),
+                "The plan {}. Each run injects the faults {}", issue.shrunk->rate_text(),
                 issue.shrunk->repeat == 1 ? "once" : fmt::format("up to {} times", issue.shrunk->repeat));
   std::string text = "| | |\n|---|---|\n";
   for (const auto& [name, value] : std::vector<std::pair<std::string_view, std::string>>{
