@@ -70,6 +70,11 @@ class HelpFormatter final : public CLI::Formatter {
   static constexpr std::size_t kFlagColumn = 30;
   static constexpr std::size_t kWidth = 100;
   static constexpr std::ptrdiff_t kScreenLines = 24;
+  /// `--help` does not begin with these, because its first line is the summary of the manual page.
+  static constexpr const char* kFirstSteps =
+      "Test your database:     ordeal init mydb --like postgresql\n"
+      "Test your application:  ordeal init shop --from compose.yaml\n"
+      "Take the tour:          ordeal tour\n";
 
   /// One line for each flag or command, or for each group of the program's own commands.
   std::string brief_help(const CLI::App& app, std::string name) const {
@@ -91,7 +96,11 @@ class HelpFormatter final : public CLI::Formatter {
       out += (line.size() > kWidth ? line.substr(0, line.rfind(' ', kWidth - 4)) + " ..." : line) + "\n";
     }
     const std::vector<HelpExample> examples = help_examples(command_path(app));
-    if (!examples.empty()) out += fmt::format("\nExample: {}\n", examples.front().line);
+    if (app.get_parent() == nullptr) {
+      out = fmt::format("{}\n{}\n", kFirstSteps, out);
+    } else if (!examples.empty()) {
+      out += fmt::format("\nExample: {}\n", examples.front().line);
+    }
     return out + fmt::format("Run `{} --help` for the rest.\n", name);
   }
 

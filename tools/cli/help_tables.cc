@@ -10,10 +10,12 @@ using ExampleTable = std::map<std::string_view, std::vector<HelpExample>>;
 ExampleTable examples_of_testing() {
   return {
       {"",
-       {{"ordeal tour", "Compare four protocols under five faults."},
+       {{"ordeal init mydb --like postgresql", "Begin to test your database, with an included client."},
+        {"ordeal init shop --from compose.yaml",
+         "Begin to test your application, from a compose file or a Helm chart."},
+        {"ordeal tour", "Compare four protocols under five faults."},
         {"ordeal run", "Test five built-in nodes for 60 seconds."},
         {"ordeal sim --plant R5 --seeds 1..100", "Find a planted bug in the simulator. It needs no root."},
-        {"ordeal init mydb", "Begin to test your own database."},
         {"ordeal learn", "List the lessons of the course."}}},
       {"run",
        {{"ordeal run --time-limit 20s --nemesis partition", "Partition the built-in nodes for 20 seconds."},
@@ -24,7 +26,10 @@ ExampleTable examples_of_testing() {
        {{"ordeal tour", "Compare the protocols as real processes on this machine."},
         {"ordeal tour redlock --env sim", "Simulate only the lock, with and without fencing."}}},
       {"init",
-       {{"ordeal init mydb", "Create the folder mydb."}, {"ordeal run --system mydb", "Test that system."}}},
+       {{"ordeal init mydb --like postgresql",
+         "Create a system for a SQL database, with an included client."},
+        {"ordeal init shop --from compose.yaml", "Create a system for the application in a compose file."},
+        {"ordeal init mydb", "Create a template, for a database that needs a client of your own."}}},
       {"doctor",
        {{"ordeal doctor", "Say what this machine can run."},
         {"ordeal doctor --clean", "Clean up after a killed run."}}},
@@ -108,13 +113,13 @@ ExampleTable examples_of_the_rest() {
 }  // namespace
 
 std::vector<HelpGroup> command_groups() {
-  return {{"Test a system", {"run", "tour", "init", "doctor"}},
-          {"Search for bugs", {"search", "races", "sim", "merge"}},
+  return {{"Test a system", {"init", "run", "tour", "doctor"}},
+          {"Search for bugs", {"search", "races", "sim"}},
           {"Report a bug", {"replay", "shrink", "export"}},
           {"Check a history", {"check", "convert"}},
           {"Test a claim", {"experiment", "claims"}},
           {"Learn", {"learn", "maelstrom"}},
-          {"Look at results", {"compare", "serve", "player"}},
+          {"Look at results", {"compare", "merge", "serve", "player"}},
           {"Other commands", {"list", "image"}}};
 }
 

@@ -55,6 +55,12 @@ class Layout(Case):
             self.assertLessEqual(len(lines), 24, command)
         self.assertRegex(self.ordeal("run", "-h").stdout, r"(?s)--only NAME .*`ordeal run --help`")
 
+    def test_the_short_help_begins_with_three_of_the_examples(self):
+        steps = [re.split(r": +", line) for line in self.ordeal("-h").stdout.splitlines()[:3]]
+        self.assertEqual([label for label, _ in steps],
+                         ["Test your database", "Test your application", "Take the tour"])
+        self.assertEqual([line for _, line in steps], [line for line, _ in HELPS["ordeal"].examples[:3]])
+
     def test_list_without_a_topic_describes_the_topics(self):
         topics = re.findall(r"(?m)^(\S+) {2,}\S+ \S+", self.ordeal("list").stdout)
         self.assertIn(f"allowed: {', '.join(topics)}\n", self.ordeal("list", "x", codes=[REFUSED]).stderr)
@@ -114,9 +120,13 @@ class Examples(Case):
         # These take long, or need more than this test may use. They are parsed, with all validators.
         only_parsed = ("run", "races", "search", "replay", "shrink", "export", "serve", "doctor", "image",
                        "maelstrom")
-        if words[0] in only_parsed or "--plant" in words or words == ["tour"]:
+        needs_docker = "compose.yaml" in words
+        if words[0] in only_parsed or "--plant" in words or words == ["tour"] or needs_docker:
             error = self.ordeal(*words, "--not-a-flag", codes=[REFUSED]).stderr
             self.assertIn("The following argument was not expected: --not-a-flag\n", error)
+        elif words[0] == "init":
+            shutil.rmtree(self.folder / words[1], ignore_errors=True)
+            self.ordeal(*words)
         elif words[0] == "experiment" and "--env" not in words and not allows_namespaces():
             self.skipTest("this machine allows no namespaces")
         elif words[:2] == ["claims", "run"]:
@@ -128,8 +138,6 @@ class Examples(Case):
     def test_all(self):
         for command in HELPS:
             for words in examples(command):
-                if words[0] == "init":
-                    shutil.rmtree(self.folder / words[1], ignore_errors=True)
                 with self.subTest(shlex.join(words)):
                     self.try_example(words)
 
