@@ -51,9 +51,9 @@ void Replica::take_new_view(NewView& /*new_view*/) {
   out_.events.push_back({"message-dropped", "received a new view, which this protocol does not have"});
 }
 
-void Replica::hear(NodeId from, Requests& message) {
+void Replica::hear(NodeId /*from*/, Requests& message) {
   for (Request& request : message.requests) {
-    if ((request.stamp.node == from || traits_.relays) && is_valid(request))
+    if (is_valid(request) && !ledger_.is_over(request.stamp) && is_signed(request))
       add_pending(std::move(request), std::nullopt);
   }
 }

@@ -17,8 +17,7 @@ constexpr std::size_t kBlockIdBytesMax = 64;
 /// The fields of each type, in the order of its binary form.
 struct Layout {
   static auto of(kv::RequestStamp& s) { return std::tie(s.node, s.life, s.number, s.floor); }
-  static auto of(Request& r) { return std::tie(r.stamp, r.command); }
-  static auto of(Block& b) { return std::tie(b.nonce, b.requests); }
+  static auto of(Request& r) { return std::tie(r.stamp, r.command, r.signature); }
   static auto of(Proposal& p) { return std::tie(p.height, p.round, p.valid_round, p.block, p.signature); }
   static auto of(Vote& v) { return std::tie(v.step, v.height, v.round, v.block, v.voter, v.signature); }
   static auto of(Decision& d) { return std::tie(d.height, d.block, d.votes); }
@@ -39,6 +38,9 @@ struct Layout {
     return std::tie(r.height, r.round, r.locked, r.valid, r.proposals, r.votes);
   }
 
+  static void put(Encoder& out, const Block& block);
+  static void get(Decoder& in, Block& block);
+
   static bool is_round(Round round) { return Round() <= round && round <= kRoundMax; }
   static bool is_sound(const Proposal& p) {
     return is_round(p.round) && kNoRound <= p.valid_round && p.valid_round < p.round && decode_block(p.block);
@@ -57,6 +59,24 @@ struct Layout {
 };
 
 using Codec = FieldCodec<Layout>;
+
+/// The signatures come last, because the stored blocks of version 1 end before them.
+void Layout::put(Encoder& out, const Block& block) {
+  Codec::put(out, block.nonce, static_cast<std::uint32_t>(block.requests.size()));
+  for (const Request& request : block.requests) Codec::put(out, request.stamp, request.command);
+  for (const Request& request : block.requests) Codec::put(out, request.signature);
+}
+
+void Layout::get(Decoder& in, Block& block) {
+  block.nonce = in.u64();
+  for (std::uint32_t left = in.count(1); left > 0 && in.ok(); --left) {
+    Request& request = block.requests.emplace_back();
+    Codec::get(in, request.stamp);
+    Codec::get(in, request.command);
+  }
+  if (in.at_end()) return;
+  for (Request& request : block.requests) Codec::get(in, request.signature);
+}
 
 }  // namespace
 
@@ -103,6 +123,10 @@ Bytes signed_text(const Vote& vote) {
 // The first byte differs from every step, so that no signature fits two kinds of message.
 Bytes signed_text(const ViewChange& change) {
   return 'v' + Codec::encode(change.view, change.height, change.prepared);
+}
+
+Bytes signed_text(const Request& request) {
+  return 'r' + Codec::encode(request.stamp, request.command);
 }
 
 Bytes signed_text(const NewView& new_view) {

@@ -1,6 +1,6 @@
 #pragma once
 // What the nodes of a Byzantine protocol send each other and what they store, with the binary form of both.
-// Proposals, votes and view changes are signed, because nodes pass on those of others.
+// Requests, proposals, votes and view changes are signed, because nodes pass on those of others.
 
 #include "common/ids.h"
 #include "node/kv/request_notes.h"
@@ -27,10 +27,12 @@ using BlockId = Bytes;
 /// Each protocol has its own names for the votes. Only HotStuff has a third.
 enum class Step : std::uint8_t { kPropose, kFirstVote, kSecondVote, kThirdVote };
 
-/// A client's command.
+/// A client's command. It is signed by the node of its stamp, so that no proposer can use up another node's
+/// stamps.
 struct Request {
   kv::RequestStamp stamp;
   Bytes command;
+  Bytes signature = {};
 };
 struct Block {
   std::uint64_t nonce = 0;  ///< so that the two copies of a twin never propose the same block
@@ -149,6 +151,7 @@ struct ViewRecord {
 
 /// What the signature covers. Requires: the proposal has its id.
 [[nodiscard]] Bytes signed_text(const Proposal& proposal);
+[[nodiscard]] Bytes signed_text(const Request& request);
 [[nodiscard]] Bytes signed_text(const Vote& vote);
 [[nodiscard]] Bytes signed_text(const ViewChange& change);
 [[nodiscard]] Bytes signed_text(const NewView& new_view);

@@ -49,7 +49,7 @@ Output Replica::step(Now now, Rng& rng, std::span<const Input> inputs) {
   acts_ = {};
   for (const Input& input : inputs) {
     if (const auto* message = std::get_if<PeerMessage>(&input)) hear(*message);
-    if (const auto* request = std::get_if<ClientRequest>(&input)) take(*request, rng);
+    if (const auto* request = std::get_if<ClientRequest>(&input)) take(*request);
     if (const auto* done = std::get_if<StorageDone>(&input)) take(*done);
   }
   expire_requests();
@@ -83,34 +83,47 @@ Standing Replica::standing() const {
 
 // --- Requests ---------------------------------------------------------------------------------------------
 
-void Replica::take(const ClientRequest& input, Rng& rng) {
+void Replica::take(const ClientRequest& input) {
   if (input.command.size() > kCommandBytesMax)
     return out_.refusals.push_back({input.id, RefusalCode::kUnsupported, kNoNode, {}});
   if (!has_room_for(config_.self))
     return out_.refusals.push_back({input.id, RefusalCode::kOverloaded, kNoNode, {}});
   ++last_number_;
-  // Stamps are not signed, so a liar may have used up those of this life. It cannot guess the next one.
-  while (ledger_.is_over({config_.self, life_, last_number_, last_number_})) life_ = rng.next();
   Request request{{config_.self, life_, last_number_, last_number_}, input.command};
   const auto oldest = pending_.lower_bound({config_.self, life_, 0});
   if (oldest != pending_.end() && oldest->second.client && oldest->second.request.stamp.life == life_)
     request.stamp.floor = oldest->second.request.stamp.number;
+  request.signature = config_.signer->sign(signed_text(request));
   broadcast(Requests{{request}});
   add_pending(std::move(request), input.id);
 }
 
-/// The papers' valid(). Requests are not signed, so this cannot tell whether a client has sent it.
+/// The papers' valid(). Clients have no keys, so a node vouches for its own.
 bool Replica::is_valid(const Request& request) const {
   const kv::RequestStamp& stamp = request.stamp;
   return std::ranges::binary_search(config_.nodes, stamp.node) && stamp.floor <= stamp.number &&
          !request.command.empty() && request.command.size() <= kCommandBytesMax;
 }
 
-bool Replica::is_valid(const Proposal& proposal) const {
+/// A request is verified once, when it first arrives.
+bool Replica::is_signed(const Request& request) {
+  const kv::RequestStamp& stamp = request.stamp;
+  if (const auto held = pending_.find({stamp.node, stamp.life, stamp.number}); held != pending_.end()) {
+    const Request& verified = held->second.request;
+    if (verified.stamp.floor == stamp.floor && verified.command == request.command &&
+        verified.signature == request.signature)
+      return true;
+  }
+  return is_signed(stamp.node, signed_text(request), request.signature);
+}
+
+bool Replica::is_valid(const Proposal& proposal) {
+  // An honest node of the quorum that prepared this block has checked it.
+  if (proposal.valid_round != kNoRound && is_justified(proposal)) return true;
   const std::vector<Request> requests = decode_block(proposal.block).value_or(Block()).requests;
   std::size_t size = 0;
   for (const Request& request : requests) {
-    if (!is_valid(request)) return false;
+    if (!is_valid(request) || !is_signed(request)) return false;
     size += request.command.size();
   }
   return requests.size() <= kPendingMax && (size <= kBlockBytesMax || requests.size() == 1);
@@ -131,10 +144,15 @@ void Replica::add_pending(Request request, std::optional<RequestId> client) {
 }
 
 void Replica::expire_requests() {
+  if (std::exchange(expired_at_height_, height()) == height() && now_ < next_expiry_) return;
+  next_expiry_ = now_ + config_.request_timeout;
   std::erase_if(pending_, [&](const auto& each) {
     const Pending& pending = each.second;
-    if (now_ < pending.arrived + config_.request_timeout && !ledger_.is_over(pending.request.stamp))
+    const MonotonicTime expiry = pending.arrived + config_.request_timeout;
+    if (now_ < expiry && !ledger_.is_over(pending.request.stamp)) {
+      next_expiry_ = std::min(next_expiry_, expiry);
       return false;
+    }
     // Another node may still propose it.
     if (pending.client) out_.refusals.push_back({*pending.client, RefusalCode::kTimeout, kNoNode, {}});
     return true;
@@ -168,7 +186,7 @@ void Replica::hand_to_host(std::vector<Ledger::Entry> entries) {
     CommittedEntry committed{entry.index, std::move(entry.request.command), std::nullopt};
     const auto pending = pending_.extract({stamp.node, stamp.life, stamp.number});
     const std::optional<RequestId> client = pending ? pending.mapped().client : std::nullopt;
-    // A proposer that lies may have put another command under this stamp.
+    // With too many liars, a block may have another command under this stamp.
     if (client && pending.mapped().request.command == committed.command) {
       committed.origin = Origin{config_.self, *client};
     } else if (client) {

@@ -35,7 +35,6 @@ struct Traits {
   const Vocabulary& words;
   Step deciding;  ///< a quorum of these votes decides a block
   Miscounts miscounts = {};
-  bool relays = false;  ///< a node may pass on the requests of another
 };
 
 class Replica : public Protocol, public kv::Viewable {
@@ -103,7 +102,7 @@ class Replica : public Protocol, public kv::Viewable {
   void broadcast(const Message& message, Ticket after = {});
 
   // --- Requests and the disk (replica.cc)
-  [[nodiscard]] bool is_valid(const Proposal& proposal) const;
+  [[nodiscard]] bool is_valid(const Proposal& proposal);
   /// The requests that have waited since that time, oldest first, as many as fit a block.
   [[nodiscard]] std::vector<Request> requests_since(MonotonicTime arrived) const;
   /// Stores the record of the open round together with `batch`.
@@ -167,9 +166,10 @@ class Replica : public Protocol, public kv::Viewable {
   /// Null: nothing was received for that round.
   [[nodiscard]] RoundLog* find_log(Height height, Round round);
 
-  void take(const ClientRequest& input, Rng& rng);
+  void take(const ClientRequest& input);
   void take(const StorageDone& input);
   [[nodiscard]] bool is_valid(const Request& request) const;
+  [[nodiscard]] bool is_signed(const Request& request);
   [[nodiscard]] bool has_room_for(NodeId origin) const;
   void add_pending(Request request, std::optional<RequestId> client);
   void expire_requests();
@@ -179,12 +179,14 @@ class Replica : public Protocol, public kv::Viewable {
   [[nodiscard]] RoundRecord record() const;
   [[nodiscard]] MonotonicTime next_wake() const;
 
-  std::uint64_t life_;  ///< tells this process's requests from those of earlier ones
+  const std::uint64_t life_;  ///< tells this process's requests from those of earlier ones
   Ledger ledger_;
   bool began_ = false;                ///< a height begins when there is something to decide
   std::map<Height, HeightLog> logs_;  ///< of the open height and a few later ones
 
   std::map<RequestKey, Pending> pending_;
+  Height expired_at_height_;   ///< when `pending_` was last searched. Only a new block ends a request early.
+  MonotonicTime next_expiry_;  ///< no pending request times out earlier
   std::uint64_t last_number_ = 0;
   std::deque<std::pair<Ticket, Vote>> unsynced_;  ///< own votes, which count once they are durable
 

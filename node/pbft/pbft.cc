@@ -21,9 +21,8 @@ class Core final : public ViewReplica {
  public:
   Core(const Config& config, PlantSet planted, const StoreView& store, Rng& rng)
       // PLANT V2: a prepare is taken for a commit.
-      : ViewReplica(config,
-                    {.words = kWords, .deciding = planted.has(Bug::kV2) ? kPrepare : kCommit, .relays = true},
-                    store, rng),
+      : ViewReplica(config, {.words = kWords, .deciding = planted.has(Bug::kV2) ? kPrepare : kCommit}, store,
+                    rng),
         plants_(planted) {}
 
  private:

@@ -167,8 +167,19 @@ TEST_F(Pbft, ANewViewMayArriveTogetherWithADecision) {
   EXPECT_THAT(sent_to<Votes>(1, hear(proposal_of(2, 1, {2, {}}, kNoRound, Height(2)))), SizeIs(1));
 }
 
+TEST_F(Pbft, APrimaryCannotUseUpTheStampsOfAnotherNode) {
+  const Request real = sent_to<Requests>(1, node.ask("mine")).at(0).requests.at(0);
+  std::vector<Request> lies(3, real);
+  lies[0].command = "forged";
+  lies[1].stamp.number = lies[1].stamp.floor = 1'000'000;
+  lies[2] = signed_by(1, real);
+  for (const Request& lie : lies)
+    EXPECT_THAT(sent_to<Votes>(1, hear(proposal_of(1, 0, {1, {lie}}))), IsEmpty());
+  EXPECT_THAT(sent_to<Votes>(1, hear(proposal_of(1, 0, {1, {real}}))), SizeIs(1));
+}
+
 TEST_F(Pbft, ItRelaysARequestThatBlocksLeaveOutAndThenSuspectsThePrimary) {
-  node.hear(2, encode(Requests{{{{NodeId(2), 1, 1, 1}, "command"}}}));
+  node.hear(2, encode(Requests{{signed_by(2, Request{{NodeId(2), 1, 1, 1}, "command"})}}));
   std::size_t relays = 0;
   std::uint64_t height = 0;
   for (Output out; sent_to<ViewChange>(1, out).empty() && height < 100;) {

@@ -28,7 +28,9 @@ class SignedVotes : public ::testing::Test {
         {NodeId(1), {NodeId(1), NodeId(2), NodeId(3), NodeId(4)}, make_signer(keys_of(1))}, store_,
         LogIndex(), {}, rng_);
     const Bytes command = kv::encode(kv::Command{{}, {{kv::StepKind::kPut, "x", "1", {}}}});
-    proposal_.block = bft::encode_block({7, {{{NodeId(2), 1, 1, 1}, command}}});
+    bft::Request request{{NodeId(2), 1, 1, 1}, command};
+    request.signature = make_signer(keys_of(2))->sign(signed_text(request));
+    proposal_.block = bft::encode_block({7, {request}});
     proposal_.id = make_signer(keys_of(2))->hash(proposal_.block);
     proposal_.signature = make_signer(keys_of(2))->sign(signed_text(proposal_));
     commits(proposal_);

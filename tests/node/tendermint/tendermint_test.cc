@@ -32,10 +32,18 @@ class Tendermint : public ::testing::Test {
   static Vote own_vote(const Output& out) { return to_n2<Votes>(out).at(0).votes.at(0); }
 
   static Proposal proposal(std::int64_t round, const Block& block, Round valid_round = kNoRound) {
+    return proposal_with(round, encode_block(block), valid_round);
+  }
+  static Proposal proposal_with(std::int64_t round, const Bytes& block, Round valid_round) {
     const auto signer = make_keyed_hash_signer(NodeId(static_cast<std::uint32_t>(1 + (round + 1) % 4)));
-    Proposal made{Height(1), Round(round), valid_round, encode_block(block)};
+    Proposal made{Height(1), Round(round), valid_round, block};
     made.id = signer->hash(made.block);
     made.signature = signer->sign(signed_text(made));
+    return made;
+  }
+  static Request request_of_n4(std::uint64_t number, const Bytes& command) {
+    Request made{{NodeId(4), 1, number, 1}, command};
+    made.signature = make_keyed_hash_signer(NodeId(4))->sign(signed_text(made));
     return made;
   }
   Output hear_votes(Step step, std::int64_t round, const BlockId& block,
@@ -96,18 +104,25 @@ TEST_F(Tendermint, AClientGetsNoReplyToAnotherCommandWithItsStamp) {
   EXPECT_EQ(decided.refusals.at(0).code, RefusalCode::kAborted);
 }
 
-TEST_F(Tendermint, AForgedStampDoesNotEndItsRequestsForGood) {
+TEST_F(Tendermint, ItPrevotesNilForABlockWithAForgedStamp) {
   Request forged = to_n2<Requests>(node.ask("mine")).at(0).requests.at(0);
   forged.stamp.number = forged.stamp.floor = 1'000'000;
-  const Proposal lie = proposal(0, {1, {forged}});
-  node.hear(2, encode(lie));
-  hear_votes(kPrecommit, 0, lie.id, {2, 3, 4});
-  EXPECT_NE(to_n2<Requests>(node.ask("next")).at(0).requests.at(0).stamp.life, forged.stamp.life);
+  EXPECT_EQ(own_vote(node.hear(2, encode(proposal(0, {1, {forged}})))).block, "");
+}
+
+TEST_F(Tendermint, ABlockOfVersion1ThatAQuorumPreparedNeedsNoSignatures) {
+  Bytes block = encode_block({1, {{{NodeId(4), 1, 1, 1}, "a"}}});
+  block.resize(block.size() - sizeof(std::uint32_t));
+  ASSERT_EQ(decode_block(block).value_or(Block()).requests.at(0).command, "a");
+  const Proposal again = proposal_with(1, block, Round(0));
+  hear_votes(kPrevote, 0, again.id, {2, 3, 4});
+  hear_votes(kPrevote, 1, "", {2, 3});
+  EXPECT_EQ(own_vote(node.hear(3, encode(again))).block, again.id);
 }
 
 TEST_F(Tendermint, ABlockTakesTheOldestRequestsWhoeverHasThem) {
   const Bytes large(600'000, 'x');
-  node.hear(4, encode(Requests{{{{NodeId(4), 1, 1, 1}, large}}}));
+  node.hear(4, encode(Requests{{request_of_n4(1, large)}}));
   node.pass(milliseconds(1));
   node.ask(large);
   const Proposal own = to_n2<Proposal>(hear_votes(kPrevote, 3, "", {2, 3})).at(0);
@@ -119,7 +134,7 @@ TEST_F(Tendermint, ABlockTakesTheOldestRequestsWhoeverHasThem) {
 TEST_F(Tendermint, AnotherNodesRequestsLeaveRoomForItsOwn) {
   Requests flood;
   for (std::uint64_t number = 1; number <= 5000; ++number)
-    flood.requests.push_back({{NodeId(4), 1, number, 1}, "a"});
+    flood.requests.push_back(request_of_n4(number, "a"));
   node.hear(4, encode(flood));
   EXPECT_THAT(node.ask("mine").refusals, IsEmpty());
 }
