@@ -31,6 +31,11 @@ bool has_final_marks(const HistoryTable& history) {
   return false;
 }
 
+bool is_marked(const HistoryTable& history, std::size_t position, std::string_view member) {
+  const std::optional<Cell> mark = history.extra(position, member);
+  return mark && history.pool().value(*mark) == Value(true);
+}
+
 }  // namespace
 
 std::vector<Value> keys_touched(const Value& key, const Value& argument) {
@@ -60,13 +65,15 @@ std::string name_keys(const std::vector<Value>& keys) {
 }
 
 bool is_marked_final(const HistoryTable& history, std::size_t position) {
-  const std::optional<Cell> mark = history.extra(position, "final");
-  return mark && history.pool().value(*mark) == Value(true);
+  return is_marked(history, position, "final");
 }
 
 bool is_marked_examiner(const HistoryTable& history, std::size_t position) {
-  const std::optional<Cell> mark = history.extra(position, kExaminerMark);
-  return mark && history.pool().value(*mark) == Value(true);
+  return is_marked(history, position, kExaminerMark);
+}
+
+bool is_marked_overdue(const HistoryTable& history, std::size_t position) {
+  return is_marked(history, position, kOverdueMark);
 }
 
 bool have_all_final_reads_failed(const HistoryTable& history) {

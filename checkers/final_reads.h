@@ -17,6 +17,8 @@ inline constexpr std::string_view kFinalReadsInterrupted = "final-reads-interrup
 
 /// The member that marks an operation as the examiner's, and not the load's.
 inline constexpr const char* kExaminerMark = "examiner";
+/// The member that marks a final read that was sent after the system's time to recover had ended.
+inline constexpr const char* kOverdueMark = "overdue";
 
 /// The operation's key, or the keys of a transaction's steps. Sorted, each once, and never empty.
 [[nodiscard]] std::vector<Value> keys_touched(const Value& key, const Value& argument);
@@ -29,6 +31,8 @@ inline constexpr const char* kExaminerMark = "examiner";
 [[nodiscard]] bool is_marked_final(const HistoryTable& history, std::size_t position);
 /// The same for the member kExaminerMark. Measures of the load leave such events out.
 [[nodiscard]] bool is_marked_examiner(const HistoryTable& history, std::size_t position);
+/// The same for the member kOverdueMark.
+[[nodiscard]] bool is_marked_overdue(const HistoryTable& history, std::size_t position);
 
 /// Whether the history has final reads, and none succeeded. Requires: history.check_well_formed().
 [[nodiscard]] bool have_all_final_reads_failed(const HistoryTable& history);

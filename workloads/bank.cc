@@ -37,12 +37,15 @@ void BankWorkload::completed(const Op& invoke, const Op& completion) {
 
 bool BankWorkload::is_behind(const Op& answer) const {
   const Value::List* list = answer.value.as_list();
+  std::int64_t surplus = 0;
   for (std::size_t i = 0; i < changes_.size(); ++i) {
     const Value* balance =
         list != nullptr && i < list->size() ? &(*list)[i] : answer.value.find(std::to_string(i));
-    if (balance != nullptr && changes_[i].excludes(*balance, kFirstBalance)) return true;
+    if (balance == nullptr) continue;
+    if (changes_[i].excludes(*balance, kFirstBalance)) return true;
+    if (const std::int64_t* amount = balance->as_int()) surplus += *amount - kFirstBalance;
   }
-  return false;
+  return surplus != 0;
 }
 
 std::optional<std::string> BankWorkload::refutes_mismatch(const Op& invoke) const {

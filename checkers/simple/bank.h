@@ -33,8 +33,9 @@ struct BankStart {
 
 /// Named "bank-transfers". A bank that forgets transfers keeps its total, so this compares each balance of a
 /// node's last final read with the transfers: {from, to, amount}. Those that were acknowledged before the
-/// read must count, and those of unknown outcome may. Only reads with the member `final` count, and without
-/// any the history is valid. Linear in the transfers, for each such read.
+/// read must count, and those of unknown outcome may. In an overdue read, the total must be the first one.
+/// Only reads with the member `final` count, and without any the history is valid. Linear in the transfers,
+/// for each such read.
 [[nodiscard]] std::unique_ptr<Checker> make_bank_transfers_checker(const BankStart& start);
 
 }  // namespace ordeal

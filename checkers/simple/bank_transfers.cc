@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <cstdlib>
 #include <map>
 #include <utility>
 #include <vector>
@@ -97,6 +98,7 @@ class BankTransfersRun {
     const Value::Map balances = balances_by_name(result_of(history_, read));
     std::map<std::string, BalanceChange> changes = changes_before(read);
     for (const auto& [account, balance] : balances) changes.try_emplace(account);
+    std::int64_t surplus = 0;
     for (const auto& [account, change] : changes) {
       const auto found = balances.find(account);
       const std::int64_t* balance = found == balances.end() ? nullptr : found->second.as_int();
@@ -107,6 +109,7 @@ class BankTransfersRun {
       const std::int64_t low = first_balance_ + change.low;
       const std::int64_t high = first_balance_ + change.high;
       const bool is_explained = low <= *balance && *balance <= high;
+      if (is_explained) surplus += *balance - first_balance_;
       if (is_explained && *balance >= 0) continue;
       if (is_explained)
         return accuse_one(
@@ -118,17 +121,33 @@ class BankTransfersRun {
                       who_and_when(history_, read), *balance, account, range_text(low, high));
       return accuse_one(builder_, "wrong-balance", read, why);
     }
+    if (surplus != 0) judge_surplus(read, surplus);
+  }
+
+  /// The bounds of one account allow either half of a transfer whose outcome is unknown.
+  void judge_surplus(const OperationRow& read, std::int64_t surplus) {
+    if (!is_marked_overdue(history_, read.invoke)) {
+      if (std::exchange(saw_halfway_, true)) return;
+      return builder_.leave_unchecked(
+          "transfers-halfway", "whether every transfer ends whole, because the final reads saw one halfway");
+    }
+    accuse_one(builder_, "split-transfer", read,
+               fmt::format("{} read final balances whose total is {} too {}, so a transfer has remained "
+                           "halfway. If the system is only slow to finish it, raise expect.recovery",
+                           who_and_when(history_, read), std::abs(surplus), surplus > 0 ? "high" : "low"));
   }
 
   const HistoryTable& history_;
   const std::int64_t first_balance_;
   FindingBuilder& builder_;
   std::vector<BankTransfer> transfers_;  ///< that may have happened, in order of invocation
+  bool saw_halfway_ = false;
 };
 
 std::string judge_transfers(std::int64_t first_balance, const HistoryTable& history, const Budget& budget,
                             FindingBuilder& builder) {
-  for (const char* figure : {"wrong-balance", "negative-balance", "reads"}) builder.count(figure, 0);
+  for (const char* figure : {"wrong-balance", "negative-balance", "split-transfer", "reads"})
+    builder.count(figure, 0);
   const FinalReads finals = find_final_reads(history);
   judge_keys(history, budget, {"read", "transfer"}, builder, [&](const auto& operations) {
     const auto reads = finals.find(history.key(operations.front().invoke));

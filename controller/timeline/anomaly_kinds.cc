@@ -104,6 +104,7 @@ constexpr std::array kRows = {
     Row{"digests-differ", {"diverged replicas", ""}},
     Row{"wrong-total", {"wrong total", ""}},
     Row{"wrong-balance", {"wrong balance", ""}},
+    Row{"split-transfer", {"split transfer", ""}},
     Row{"negative-balance", {"negative balance", ""}},
     Row{"inconsistent-offsets", {"diverged log", ""}},
     Row{"precommitted-read", {"dirty read", ""}},

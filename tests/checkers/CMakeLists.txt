@@ -71,7 +71,7 @@ ordeal_test(register_isolation_test
 ordeal_test(simple_checkers_test
   SOURCES simple/availability_test.cc simple/convergence_test.cc simple/crdt_set_test.cc simple/kafka_definition_test.cc
           simple/kafka_log_test.cc simple/leave_out_test.cc simple/lock_definition_test.cc simple/lock_safety_test.cc simple/monotonic_test.cc simple/queue_test.cc simple/recovery_test.cc
-          simple/finding_builder_test.cc simple/simple_checkers_test.cc
+          simple/bank_test.cc simple/finding_builder_test.cc simple/simple_checkers_test.cc
   DEPS ordeal::formats ordeal::simple_checkers
   TIMEOUT ${twins_timeout} PLAIN)
 

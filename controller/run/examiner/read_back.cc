@@ -265,8 +265,9 @@ void ReadBack::send_due(NodeId node, Reader& reader, Now now, RunOutput& output)
     reader.queue.pop_front();
     ++reader.open;
     answer.last = overdue_;
-    clients_.send({reads_[index].question, node, Purpose::kFinal, examiner_timeout(plan_), index}, now,
-                  output);
+    Op question = reads_[index].question;
+    if (overdue_ && question.extra.contains("final")) question.extra[kOverdueMark] = true;
+    clients_.send({std::move(question), node, Purpose::kFinal, examiner_timeout(plan_), index}, now, output);
   }
 }
 
