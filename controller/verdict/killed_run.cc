@@ -2,6 +2,7 @@
 // that is complete must show that by itself.
 
 #include "checkers/simple/stall_times.h"
+#include "controller/run/parts.h"
 #include "controller/run/tally.h"
 #include "controller/verdict/rounds.h"
 #include "controller/verdict/rules.h"
@@ -35,10 +36,6 @@ std::vector<VacuousReason> find_disturbances(const RoundFacts& facts) {
   return reasons;
 }
 
-bool needs_final_reads(const Finding& finding) {
-  return std::ranges::contains(finding.unchecked, "balances-unread", &Unchecked::code);
-}
-
 /// Why the complete part proves nothing. Empty: it proves something.
 std::vector<VacuousReason> find_gaps(const RoundFacts& facts, const Decision& decision) {
   const std::vector<report::RoundResult>& rounds = decision.rounds;
@@ -49,8 +46,8 @@ std::vector<VacuousReason> find_gaps(const RoundFacts& facts, const Decision& de
   const std::uint64_t expected = std::max<std::uint64_t>(plan.expect_operations, 1);
   if (report::count_outcomes(facts.history).ok < expected)
     return lacks(fmt::format("{} operations had succeeded", expected));
-  if (std::ranges::any_of(decision.findings, needs_final_reads))
-    return lacks("the final reads, without which a checker has nothing to compare");
+  if (only_final_reads_show_loss(plan))
+    return lacks("the final reads, which alone show a loss in this workload");
   if (std::vector<VacuousReason> reasons = find_disturbances(facts); !reasons.empty()) return reasons;
   if (rounds.empty() && !plan.random_faults && plan.fault_events.empty()) return {};
   const auto is_complete = [](const report::RoundResult& round) {

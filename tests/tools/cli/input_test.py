@@ -450,11 +450,12 @@ class RealRun(Case):
         self.assertTrue((self.folder / "exported/report.html").exists())
 
     def test_a_killed_run_does_not_pass_a_checker_that_needs_the_final_reads(self):
-        self.ordeal("run", "--nodes", "3", "--workload", "bank", "--model", "bank-transfers",
-                    "--nemesis", "none", "--time-limit", "2s", "--rate", "100")
-        events = [json.loads(line) for line in (self.folder / "store/latest/history.jsonl").open()]
-        self.killed_after(events[:next(i for i, event in enumerate(events) if event.get("final"))])
-        self.ordeal("check", "store/latest", code=2, says="killed before the final reads")
+        for load in (["--workload", "bank", "--model", "bank-transfers"], ["--protocol", "crdt"]):
+            self.ordeal("run", "--nodes", "3", *load, "--nemesis", "none", "--time-limit", "2s",
+                        "--rate", "100")
+            events = [json.loads(line) for line in (self.folder / "store/latest/history.jsonl").open()]
+            self.killed_after(events[:next(i for i, event in enumerate(events) if event.get("final"))])
+            self.ordeal("check", "store/latest", code=2, says="killed before the final reads")
 
     def test_a_hangup_ends_a_run_unless_it_is_ignored(self):
         for handling, code in ((signal.SIG_IGN, 0), (signal.SIG_DFL, 2)):
