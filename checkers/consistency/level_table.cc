@@ -3,6 +3,7 @@
 #include "checkers/causal/causal.h"
 #include "checkers/causal/reader_order.h"
 #include "checkers/causal/session_guarantees.h"
+#include "checkers/causal/session_order.h"
 #include "checkers/transactions/weak_isolation.h"
 
 #include <algorithm>
@@ -25,6 +26,11 @@ RegisterCheck causal(LevelFinding CausalFindings::*which) {
   };
 }
 LevelFinding pram(const TransactionTable& table, const ReadsFrom& reads, Versions, const Budget& budget) {
+  // PRAM costs a walk through the history for each session, and each timeout starts one. Causal memory does
+  // not, and implies it.
+  if (table.session_count() > kManySessions &&
+      check_causal(table, reads, budget).memory.verdict == Verdict::kValid)
+    return {};
   return check_pram(table, reads, Writers(table, reads), budget);
 }
 LevelFinding read_committed(const TransactionTable& table, const ReadsFrom& reads, Versions, const Budget&) {

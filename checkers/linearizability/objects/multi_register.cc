@@ -5,19 +5,11 @@
 #include "checkers/linearizability/impossible.h"
 #include "checkers/linearizability/objects/objects.h"
 #include "checkers/linearizability/objects/state_table.h"
+#include "checkers/linearizability/objects/transaction_order.h"
 #include "checkers/micro_op.h"
 
 namespace ordeal {
 namespace {
-
-/// A read or a write of one register within a transaction.
-struct Access {
-  bool read = false;
-  std::uint32_t reg = 0;
-  std::uint32_t value = 0;
-
-  friend auto operator<=>(const Access&, const Access&) = default;
-};
 
 class MultiRegister final : public SequentialObject {
  public:
@@ -39,7 +31,7 @@ class MultiRegister final : public SequentialObject {
                                                         history_.f_text(operation.invoke))};
     }
     if (value.as_list() == nullptr) return malformed(value);
-    std::vector<Access> accesses;
+    std::vector<RegisterAccess> accesses;
     for (const Value& step : *value.as_list()) {
       const std::optional<MicroOp> micro_op = as_micro_op(step);
       const bool read = micro_op && micro_op->f == "r";
@@ -53,10 +45,19 @@ class MultiRegister final : public SequentialObject {
     return std::optional<ActionId>(actions_.number(accesses));
   }
 
+  void limit(const Budget& budget) override { budget_ = budget; }
+  [[nodiscard]] std::optional<Decided> decide(const ObjectProblem& problem) const override {
+    std::vector<std::uint32_t> initial(registers_.size());
+    for (std::uint32_t reg = 0; reg < initial.size(); ++reg) initial[reg] = initial_value(reg);
+    const auto accesses_of = [this](ActionId id) { return std::span(actions_[id]); };
+    auto order = order_transactions(problem, accesses_of, initial, budget_);
+    return order ? std::optional(Decided{.valid = true, .order = *std::move(order)}) : std::nullopt;
+  }
+
   [[nodiscard]] std::optional<std::size_t> first_impossible(const ObjectProblem& problem) const override {
     const auto written = [this](bool read) {
       return [this, read](ActionId id, const auto& call) {
-        for (const Access& access : actions_[id]) {
+        for (const RegisterAccess& access : actions_[id]) {
           if (access.read != read || (read && access.value == initial_value(access.reg))) continue;
           call(std::uint64_t{access.reg} << 32 | access.value);
         }
@@ -71,11 +72,11 @@ class MultiRegister final : public SequentialObject {
     return states_.number(words);
   }
   [[nodiscard]] bool looks(ActionId id) const override {
-    return std::ranges::all_of(actions_[id], [](const Access& access) { return access.read; });
+    return std::ranges::all_of(actions_[id], [](const RegisterAccess& access) { return access.read; });
   }
   std::optional<StateId> apply(ActionId id, StateId state) override {
     next_.assign(states_[state].begin(), states_[state].end());
-    for (const Access& access : actions_[id]) {
+    for (const RegisterAccess& access : actions_[id]) {
       std::uint64_t& held = next_[access.reg];
       if (access.read && held != access.value) return std::nullopt;
       held = access.value;
@@ -96,7 +97,7 @@ class MultiRegister final : public SequentialObject {
   }
   [[nodiscard]] std::string refusal(ActionId id, StateId state) const override {
     std::vector<std::uint64_t> now(states_[state].begin(), states_[state].end());
-    for (const Access& access : actions_[id]) {
+    for (const RegisterAccess& access : actions_[id]) {
       if (access.read && now[access.reg] != access.value) {
         return fmt::format("it read {} from {}, which holds {}", to_text(values_[access.value]),
                            to_text(registers_[access.reg]),
@@ -129,11 +130,12 @@ class MultiRegister final : public SequentialObject {
   }
 
   const HistoryTable& history_;
+  Budget budget_;
   Numbering<Value> registers_;
   Numbering<Value> values_;
   std::uint32_t nil_ = 0;
   std::map<std::uint32_t, std::uint32_t> initial_;  ///< by register
-  Numbering<std::vector<Access>> actions_;
+  Numbering<std::vector<RegisterAccess>> actions_;
   StateTable states_;
   std::vector<std::uint64_t> next_;  ///< used within apply only
 };

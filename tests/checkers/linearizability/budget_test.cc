@@ -149,6 +149,11 @@ TEST(Budget, MemoryDoesNotGrowWithTheSquareOfTheLength) {
     queue.ok(0, i);
   }
   set.read(0, all);
+  // A value with two writers needs the search.
+  for (const char* f : {"w", "w", "r"}) {
+    registers.invoke(0, "txn", Value::List{Value(Value::List{f, "twice", 1})});
+    registers.ok(0, Value::List{Value(Value::List{f, "twice", 1})});
+  }
   expect_little_memory(make_fifo_queue(), queue);
   expect_little_memory(make_set(), set);
   expect_little_memory(make_multi_register({}), registers);

@@ -197,6 +197,21 @@ TEST(Objects, AppendsOfManyClientsNeedNoSearch) {
   EXPECT_THAT(finding.why, HasSubstr("p0 read"));
 }
 
+TEST(Objects, TransactionsWithUniqueWritesNeedNoSearch) {
+  constexpr int kClients = 40;
+  HistoryBuilder history;
+  for (int i = 0; i < kClients; ++i)
+    history.invoke(i, "txn", Value::List{Value::List{"w", i, 1}, Value::List{"w", "shared", i}});
+  for (int i = 0; i < kClients; ++i) history.ok(i);
+  const Value read = Value::List{Value::List{"r", 0, 1}, Value::List{"r", "shared", 0}};
+  history.invoke(0, "txn", read);
+  history.ok(0, read);
+  Budget budget;
+  budget.steps_max = 10 * kClients;
+  EXPECT_EQ(make_linearizable_checker(make_multi_register({}))->check(history.history(), budget).verdict,
+            Verdict::kValid);
+}
+
 TEST(Objects, WhatNobodyMadeNeedsNoSearch) {
   struct Case {
     ObjectFactory object;
