@@ -4,20 +4,23 @@
 
 #include <array>
 #include <limits>
+#include <utility>
 
 namespace ordeal {
 namespace {
 
-constexpr std::array<std::uint32_t, 256> make_crc_table() {
-  std::array<std::uint32_t, 256> table{};
-  for (std::uint32_t i = 0; i < 256; ++i) {
-    std::uint32_t crc = i;
-    for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1) ^ ((crc & 1) != 0 ? 0x82f63b78U : 0U);
-    table[i] = crc;
+/// Table k has what a byte adds to the checksum when k more bytes follow it. So eight take one step.
+constexpr auto kCrcTables = [] {
+  std::array<std::array<std::uint32_t, 256>, 8> tables{};
+  for (std::uint32_t byte = 0; byte < 256; ++byte) {
+    std::uint32_t crc = byte;
+    for (auto& table : tables) {
+      for (int bit = 0; bit < 8; ++bit) crc = (crc >> 1) ^ ((crc & 1) != 0 ? 0x82f63b78U : 0U);
+      table[byte] = crc;
+    }
   }
-  return table;
-}
-constexpr std::array<std::uint32_t, 256> kCrcTable = make_crc_table();
+  return tables;
+}();
 
 }  // namespace
 
@@ -61,7 +64,11 @@ std::uint64_t parse_big_endian_key(std::string_view key) {
 
 std::uint32_t crc32c(std::string_view data, std::uint32_t seed) {
   std::uint32_t crc = ~seed;
-  for (const char c : data) crc = (crc >> 8) ^ kCrcTable[(crc ^ static_cast<unsigned char>(c)) & 0xff];
+  for (; data.size() >= 8; data.remove_prefix(8)) {
+    const std::uint64_t word = Decoder(data).u64() ^ std::exchange(crc, 0);
+    for (std::size_t i = 0; i < 8; ++i) crc ^= kCrcTables[7 - i][(word >> (8 * i)) & 0xff];
+  }
+  for (const char c : data) crc = (crc >> 8) ^ kCrcTables[0][(crc ^ static_cast<unsigned char>(c)) & 0xff];
   return ~crc;
 }
 
