@@ -19,20 +19,30 @@
 namespace ordeal::report {
 namespace {
 
-/// Each distinct text once, numbered in the order of first use.
+/// Texts, numbered in the order of first use.
 class Texts {
  public:
-  /// Requires: `text` is printable.
+  /// Equal texts get the same number. Requires: `text` is printable.
   std::uint32_t number_of(const std::string& text) {
-    const auto [it, added] = numbers_.try_emplace(text, static_cast<std::uint32_t>(numbers_.size()));
-    if (!added) return it->second;
-    if (it->second > 0) joined_ += '\0';  // In no printable text.
-    joined_ += text;
-    return it->second;
+    const auto [it, added] = numbers_.try_emplace(text, count_);
+    return added ? append(text) : it->second;
   }
-  [[nodiscard]] const std::string& joined() const { return joined_; }
+  /// For a text that no script compares. Transactions hardly repeat, so an index of them all would only
+  /// double the memory.
+  std::uint32_t add(const std::string& text) {
+    constexpr std::size_t kIndexedMax = 1 << 16;
+    return numbers_.size() < kIndexedMax || numbers_.contains(text) ? number_of(text) : append(text);
+  }
+  [[nodiscard]] std::string take_joined() { return std::move(joined_); }
 
  private:
+  std::uint32_t append(const std::string& text) {
+    if (count_ > 0) joined_ += '\0';  // In no printable text.
+    joined_ += text;
+    return count_++;
+  }
+
+  std::uint32_t count_ = 0;
   std::unordered_map<std::string, std::uint32_t> numbers_;  // Looked up only; the order is that of joined_.
   std::string joined_;
 };
@@ -86,7 +96,7 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
         complete == nullptr ? kOpen : static_cast<std::uint32_t>((complete->time - invoke.time).ns() / unit));
     columns.process.push_back(static_cast<std::uint32_t>(invoke.process.value()));
     columns.key.push_back(texts.number_of(value_words(invoke.key)));
-    columns.words.push_back(texts.number_of(transaction_words(invoke, complete)));
+    columns.words.push_back(texts.add(transaction_words(invoke, complete)));
     columns.error.push_back(texts.number_of(complete == nullptr ? "no answer before the end of the history"
                                                                 : reason_words(*complete)));
     columns.lane.push_back(operation.lane);
@@ -98,7 +108,7 @@ Value::Map operations_json(const ReportData& data, std::int64_t unit) {
   return {{"count", JsonFields::value_of(data.shown.size())},
           {"total", JsonFields::value_of(data.digest.operations.size())},
           {"offending", offending},
-          {"packed", pack(columns.bytes() + texts.joined())}};
+          {"packed", pack(texts.take_joined().insert(0, columns.bytes()))}};
 }
 
 Value::Map slices_json(const Slices& slices) {

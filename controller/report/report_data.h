@@ -1,6 +1,6 @@
 #pragma once
 // What the scripts of a report draw from, as JSON. The operations are packed columns of numbers and a table
-// of distinct texts (pack.h), so that a million of them stay small and load fast.
+// of texts (pack.h), so that a million of them stay small and load fast.
 
 #include "controller/report/digest.h"
 #include "controller/report/node_logs.h"
