@@ -1,6 +1,5 @@
 #include "controller/run/parts.h"
 
-#include "checkers/consistency/consistency.h"
 #include "checkers/driver/models.h"
 #include "checkers/simple/counter_order.h"
 #include "controller/clients/lock/client.h"
@@ -134,13 +133,6 @@ bool examiner_watches_load(const Plan& plan) {
 bool final_reads_wait_for_changes(const Plan& plan, const Workload& workload) {
   // A transfer that will be undone and fail may show until then.
   return workload.compares_final_reads() || plan.system.level == "bank-transfers";
-}
-
-bool only_final_reads_show_loss(const Plan& plan) {
-  // A level allows a replica to lag for ever, so final reads tell its checker no more than others.
-  if (plan.system.promises_other() && !find_level_traits(plan.system.level)) return true;
-  const auto workload = make_workload(plan);
-  return workload.ok() && ((*workload)->allows_stale_reads() || (*workload)->hides_values());
 }
 
 Duration examiner_timeout(const Plan& plan) {

@@ -57,7 +57,5 @@ namespace ordeal {
 
 /// Whether a change that is still open could make a final read look wrong.
 [[nodiscard]] bool final_reads_wait_for_changes(const Plan& plan, const Workload& workload);
-/// Whether the checkers take a missing write for a stale read, unless a final read lacks it.
-[[nodiscard]] bool only_final_reads_show_loss(const Plan& plan);
 
 }  // namespace ordeal

@@ -105,7 +105,7 @@ bool Replica::is_valid(const Request& request) const {
          !request.command.empty() && request.command.size() <= kCommandBytesMax;
 }
 
-/// A request is verified once, when it first arrives.
+/// A pending request was verified when it arrived.
 bool Replica::is_signed(const Request& request) {
   const kv::RequestStamp& stamp = request.stamp;
   if (const auto held = pending_.find({stamp.node, stamp.life, stamp.number}); held != pending_.end()) {
@@ -120,7 +120,15 @@ bool Replica::is_signed(const Request& request) {
 bool Replica::is_valid(const Proposal& proposal) {
   // An honest node of the quorum that prepared this block has checked it.
   if (proposal.valid_round != kNoRound && is_justified(proposal)) return true;
-  const std::vector<Request> requests = decode_block(proposal.block).value_or(Block()).requests;
+  // The rules ask at every step, and a liar's block may have thousands of signatures.
+  if (refused_blocks_.contains(proposal.id)) return false;
+  if (is_valid(decode_block(proposal.block).value_or(Block()))) return true;
+  refused_blocks_.insert(proposal.id);
+  return false;
+}
+
+bool Replica::is_valid(const Block& block) {
+  const std::vector<Request>& requests = block.requests;
   std::size_t size = 0;
   for (const Request& request : requests) {
     if (!is_valid(request) || !is_signed(request)) return false;

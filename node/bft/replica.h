@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -169,6 +170,7 @@ class Replica : public Protocol, public kv::Viewable {
   void take(const ClientRequest& input);
   void take(const StorageDone& input);
   [[nodiscard]] bool is_valid(const Request& request) const;
+  [[nodiscard]] bool is_valid(const Block& block);
   [[nodiscard]] bool is_signed(const Request& request);
   [[nodiscard]] bool has_room_for(NodeId origin) const;
   void add_pending(Request request, std::optional<RequestId> client);
@@ -183,6 +185,7 @@ class Replica : public Protocol, public kv::Viewable {
   Ledger ledger_;
   bool began_ = false;                ///< a height begins when there is something to decide
   std::map<Height, HeightLog> logs_;  ///< of the open height and a few later ones
+  std::set<BlockId> refused_blocks_;  ///< of the open height
 
   std::map<RequestKey, Pending> pending_;
   Height expired_at_height_;   ///< when `pending_` was last searched. Only a new block ends a request early.

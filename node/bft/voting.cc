@@ -102,6 +102,7 @@ void Replica::decide(const Decision& decision) {
   hand_to_host(ledger_.append(decision, batch));
   out_.writes.push_back({Ticket(), std::move(batch)});
   logs_.erase(decision.height);
+  refused_blocks_.clear();
   began_ = false;
   locked_ = valid_ = {};
   step_until_.reset();

@@ -175,6 +175,7 @@ TEST_F(Pbft, APrimaryCannotUseUpTheStampsOfAnotherNode) {
   lies[2] = signed_by(1, real);
   for (const Request& lie : lies)
     EXPECT_THAT(sent_to<Votes>(1, hear(proposal_of(1, 0, {1, {lie}}))), IsEmpty());
+  EXPECT_THAT(node.pass(milliseconds(1)).events, IsEmpty()) << "it has verified the lies again";
   EXPECT_THAT(sent_to<Votes>(1, hear(proposal_of(1, 0, {1, {real}}))), SizeIs(1));
 }
 
