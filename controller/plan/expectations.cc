@@ -62,12 +62,15 @@ void fit_random_faults(Plan& plan, const std::function<bool(std::string_view pat
 }
 
 Duration recovery_expected(const Plan& plan) {
-  const auto flag = plan.node_flags.find("election-timeout");
-  if (flag == plan.node_flags.end()) return kRecovery;
-  const Result<Duration> election = parse_duration(flag->second);
-  // Ignored: the rules of the plan refuse it.
-  return election.ok() ? std::max(kRecovery, std::min(*election, seconds(24 * 3600)) * kElections)
-                       : kRecovery;
+  const auto times = [&](const char* setting, std::int64_t count) {
+    const auto flag = plan.node_flags.find(setting);
+    if (flag == plan.node_flags.end()) return Duration();
+    const Result<Duration> length = parse_duration(flag->second);
+    // Ignored: the rules of the plan refuse it.
+    return length.ok() ? std::min(*length, seconds(24 * 3600)) * count : Duration();
+  };
+  // A transfer stays halfway until its reservation has expired.
+  return std::max({kRecovery, times("election-timeout", kElections), times("reserve-for", 2)});
 }
 
 }  // namespace ordeal

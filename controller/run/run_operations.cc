@@ -1,5 +1,6 @@
 // Operations of a run: who starts the next one, and what becomes of it.
 
+#include "checkers/final_reads.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
@@ -100,6 +101,7 @@ bool RunLoop::State::dispatch_repeats() {
     idle.pop_front();
     if (std::optional<Op> op = answers.repeat(slot, overdue)) {
       repeated_reads.insert(slot);
+      if (overdue && workload->allows_stale_reads()) op->extra[kOverdueMark] = true;
       start_final(slot, std::move(*op), /*early=*/false);
     } else {
       idle.push_back(slot);

@@ -100,6 +100,20 @@ TEST(Tcc, ShowsWrongTotalsAndEndsWithTheRightBalances) {
   expect_valid(run_briefly("protocol: sharded\nnode: {commit: tcc}\nmodel: bank-transfers"));
 }
 
+TEST(Tcc, ATransferMustEndWholeWithinTheTimeToRecover) {
+  // The coordinator dies between its tries and its confirms, so only the expiry gives the amounts back.
+  const std::string plan = R"(
+protocol: sharded
+nodes: 3
+model: bank-transfers
+client: {nodes: n3}
+node: {commit: tcc, shards: "n1,n2", reserve-for: 30s}
+faults: {events: [{when: reserved, node: n1, at: 1s, for: 500ms, fault: kill, target: n3}]}
+)";
+  EXPECT_THAT(run_briefly(plan + "expect: {recovery: 5s}").why, HasSubstr("has remained halfway"));
+  expect_valid(run_briefly(plan));
+}
+
 TEST(Sagas, ShowWrongTotalsAndEndWithTheRightBalances) {
   expect_excused(run_briefly("protocol: sharded\nnode: {commit: saga}"), "not isolated");
   expect_valid(run_briefly("protocol: sharded\nnode: {commit: saga}\nmodel: bank-transfers"));
