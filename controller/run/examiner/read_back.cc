@@ -85,8 +85,8 @@ void ReadBack::list_reads(MonotonicTime now) {
                                        left_out, kKeysReadBackMax));
   }
   // A client program may read more strictly then, and checkers of convergence compare the marked reads.
-  const bool marks =
-      system_kind(plan_).has_client_programs || powers_of(plan_).merges || workload_.allows_stale_reads();
+  const bool marks = system_kind(plan_).has_client_programs || powers_of(plan_).merges ||
+                     workload_.allows_stale_reads() || (writes_ && plan_.system.promises_other());
   std::set<std::pair<std::vector<Value>, Value>> seen;
   while (std::optional<Op> op = workload_.next_final(rng_, ProcessId(0))) {
     // A transaction is known by its keys, in any order. Reads of one key may ask for different parts of it.
