@@ -76,6 +76,15 @@ bool is_marked_overdue(const HistoryTable& history, std::size_t position) {
   return is_marked(history, position, kOverdueMark);
 }
 
+Status note_interruption(HistoryTable& history) {
+  if (history.empty()) return {};
+  Op line;
+  line.time = history.time(history.size() - 1);
+  line.process = kNemesisProcess;
+  line.f = kFinalReadsInterrupted;
+  return history.add(line);
+}
+
 bool have_all_final_reads_failed(const HistoryTable& history) {
   return has_final_marks(history) &&
          std::ranges::none_of(history.operations(), [&](const OperationRow& each) {

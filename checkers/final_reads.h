@@ -34,6 +34,9 @@ inline constexpr const char* kOverdueMark = "overdue";
 /// The same for the member kOverdueMark.
 [[nodiscard]] bool is_marked_overdue(const HistoryTable& history, std::size_t position);
 
+/// Ends the history with a line of kFinalReadsInterrupted, unless it is empty.
+[[nodiscard]] Status note_interruption(HistoryTable& history);
+
 /// Whether the history has final reads, and none succeeded. Requires: history.check_well_formed().
 [[nodiscard]] bool have_all_final_reads_failed(const HistoryTable& history);
 

@@ -494,6 +494,8 @@ Result<CheckReport> check_file(const std::string& path, const CheckOptions& opti
   if (!loaded.ok()) return loaded.error();
   CheckReport report;
   static_cast<LoadedHistory&>(report) = *std::move(loaded);
+  if (Status noted = options.is_cut_short ? note_interruption(report.history) : Status(); !noted.ok())
+    return noted.error();
   report.model = model_meant(options.model, report.format);
   report.operations =
       report.transactions ? report.transactions->access_count() : count_operations(report.history);

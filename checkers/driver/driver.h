@@ -36,6 +36,8 @@ struct CheckOptions {
   bool needs_times = false;  ///< refuse a history without them, before it is checked
   bool prove = false;        ///< also say what the verdict rests on; takes as long again
   bool minimise = false;     ///< also find a small part of a bad history; has as much time again
+  /// Whoever made the history was killed, so its last reads did not wait for the replicas and are not final.
+  bool is_cut_short = false;
   /// In place of the model's own checker, when whoever made the history knows more, such as a bank's total.
   /// Requires: the first is a checker of `model`.
   std::span<const std::unique_ptr<Checker>> checkers = {};

@@ -155,6 +155,8 @@ std::string judge_transfers(std::int64_t first_balance, const HistoryTable& hist
       BankTransfersRun(history, first_balance, builder).judge(operations, reads->second);
   });
   const std::int64_t reads = builder.figure("reads");
+  if (history.find_name(kFinalReadsInterrupted))
+    builder.give_up("the run ended before its final reads were complete, so no balance can be compared");
   if (reads == 0)
     builder.leave_unchecked("balances-unread",
                             "whether the balances match the transfers, because no final read succeeded");

@@ -148,6 +148,7 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   report::ReportInput input;
   // Before the history is read: a run that ends meanwhile must not lend its verdict to a part of its history.
   if (run) input.stored = stored_evidence(*run, plan);
+  options.is_cut_short = input.stored && input.stored->was_killed;
   Result<CheckReport> file = check_file(history, options);
   if (!file.ok()) return file.error();
   if (as_planned && plan && has_own_workload(*plan) && plan->system.level.empty() &&

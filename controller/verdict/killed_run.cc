@@ -2,7 +2,6 @@
 // that is complete must show that by itself.
 
 #include "checkers/simple/stall_times.h"
-#include "controller/run/parts.h"
 #include "controller/run/tally.h"
 #include "controller/verdict/rounds.h"
 #include "controller/verdict/rules.h"
@@ -46,8 +45,6 @@ std::vector<VacuousReason> find_gaps(const RoundFacts& facts, const Decision& de
   const std::uint64_t expected = std::max<std::uint64_t>(plan.expect_operations, 1);
   if (report::count_outcomes(facts.history).ok < expected)
     return lacks(fmt::format("{} operations had succeeded", expected));
-  if (only_final_reads_show_loss(plan))
-    return lacks("the final reads, which alone show a loss in this workload");
   if (std::vector<VacuousReason> reasons = find_disturbances(facts); !reasons.empty()) return reasons;
   if (rounds.empty() && !plan.random_faults && plan.fault_events.empty()) return {};
   const auto is_complete = [](const report::RoundResult& round) {

@@ -450,12 +450,26 @@ class RealRun(Case):
         self.assertTrue((self.folder / "exported/report.html").exists())
 
     def test_a_killed_run_does_not_pass_a_checker_that_needs_the_final_reads(self):
-        for load in (["--workload", "bank", "--model", "bank-transfers"], ["--protocol", "crdt"]):
-            self.ordeal("run", "--nodes", "3", *load, "--nemesis", "none", "--time-limit", "2s",
-                        "--rate", "100")
-            events = [json.loads(line) for line in (self.folder / "store/latest/history.jsonl").open()]
-            self.killed_after(events[:next(i for i, event in enumerate(events) if event.get("final"))])
-            self.ordeal("check", "store/latest", code=2, says="killed before the final reads")
+        self.ordeal("run", "--nodes", "3", "--workload", "bank", "--model", "bank-transfers",
+                    "--nemesis", "none", "--time-limit", "2s", "--rate", "100")
+        events = [json.loads(line) for line in (self.folder / "store/latest/history.jsonl").open()]
+        self.killed_after(events[:next(i for i, event in enumerate(events) if event.get("final"))])
+        self.ordeal("check", "store/latest", code=2, says="before its final reads were complete")
+
+    def test_the_last_reads_of_a_killed_run_are_not_final(self):
+        self.ordeal("run", "--nodes", "3", "--protocol", "crdt", "--workload", "crdt-set",
+                    "--nemesis", "none", "--time-limit", "2s", "--rate", "100")
+        steps = [("n1", "add", 1, 1), ("n1", "read", None, [1]), ("n2", "read", None, [])]
+        events = [{"process": int(node[1]), "node": node, "f": f, "key": "k", "type": kind, "value": value}
+                  for node, f, asked, answer in steps for kind, value in (("invoke", asked), ("ok", answer))]
+        self.killed_after([{"index": i, "time": i, **event} for i, event in enumerate(events)])
+        self.ordeal("check", "store/latest", code=2, says="verdict: unknown")
+
+    def test_a_weak_level_checks_the_final_reads_for_lost_writes(self):
+        self.ordeal("run", "--nodes", "3", "--workload", "rw-register", "--model", "read-committed",
+                    "--nemesis", "none", "--time-limit", "2s", "--rate", "100")
+        verdict = (self.folder / "store/latest/verdict.json").read_text()
+        self.assertRegex(verdict, r"the final reads of [1-9]\d* keys show no lost write")
 
     def test_a_hangup_ends_a_run_unless_it_is_ignored(self):
         for handling, code in ((signal.SIG_IGN, 0), (signal.SIG_DFL, 2)):
