@@ -88,6 +88,7 @@ std::string facts_of(const Issue& issue) {
     return run.info.versions.contains(name) ? run.info.versions.at(name) : "";
   };
   std::vector<std::string> options;
+  options.reserve(run.plan.system.options.size());
   for (const auto& [name, value] : run.plan.system.options)
     options.push_back(fmt::format("{}={}", name, value));
   const std::string rate =
