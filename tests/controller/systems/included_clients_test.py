@@ -87,6 +87,7 @@ class Short(TemplateTest):
 
 class Long(TemplateTest):
     def test_each_template_passes_each_of_its_workloads(self):
+        self.top.chmod(0o755)  # Under root, the SQL servers run as other users.
         for like in SERVERS:
             with self.subTest(like):
                 shutil.rmtree(self.folder, ignore_errors=True)
