@@ -347,8 +347,9 @@ std::optional<Duration> RunLoop::State::phase_limit() const {
     const std::optional<MonotonicTime> end = examiner.deadline(now.monotonic);
     return end ? std::optional(*end - phase_start) : std::nullopt;
   }
-  if (phase == RunPhase::kFinalReads)
-    return plan.expect_recovery + (tally.recovered() ? kFinalReadsTimeout : kBeyondRecovery);
+  if (phase == RunPhase::kFinalReads && catch_up_start)
+    return *catch_up_start + plan.expect_recovery + kFinalReadsTimeout - phase_start;
+  if (phase == RunPhase::kFinalReads) return plan.expect_recovery + kBeyondRecovery;
   if (phase == RunPhase::kConverging) return plan.expect_recovery;
   if (phase != RunPhase::kHealing) return std::nullopt;
   if (recovery_start) return *recovery_start + kSettleTimeout - phase_start;

@@ -94,8 +94,8 @@ bool RunLoop::State::dispatch_final_reads() {
 /// Reads the keys again that are not settled, until the system has had its time. False: no client that is
 /// free or rests has anything to repeat.
 bool RunLoop::State::dispatch_repeats() {
-  if (!tally.recovered() || !system_kind(plan).takes_extra_requests) return false;
-  const bool overdue = now.monotonic >= phase_start + plan.expect_recovery;
+  if (!catch_up_start || !system_kind(plan).takes_extra_requests) return false;
+  const bool overdue = now.monotonic >= *catch_up_start + plan.expect_recovery;
   for (std::size_t left = idle.size(); left > 0 && !answers.settled(); --left) {
     const Slot slot = idle.front();
     idle.pop_front();
@@ -186,6 +186,7 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
   const bool repeated = repeated_reads.erase(slot) > 0;
   tally.completed(op, final);
   if (final) {
+    if (!catch_up_start && tally.recovered()) catch_up_start = now.monotonic;
     workload->completed_final(invoke, op);
     if (!early) answers.completed(invoke, op, repeated);
   } else {

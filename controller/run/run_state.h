@@ -196,6 +196,8 @@ struct RunLoop::State {
   bool heal_asked = false;
   bool has_recovered = false;                   ///< or the examiner has given up
   std::optional<MonotonicTime> recovery_start;  ///< when the heal was verified, or given up
+  /// When a client's first final read was answered. Replicas get their time to catch up from then on.
+  std::optional<MonotonicTime> catch_up_start;
 };
 
 }  // namespace ordeal

@@ -76,6 +76,17 @@ TEST(RunLoop, AClusterThatServesAgainIsValid) {
   EXPECT_LE(ran.took, seconds(8));
 }
 
+TEST(RunLoop, TheTimeToCatchUpBeginsWhenTheClusterServesAgain) {
+  Script script;
+  // The final reads begin after 5 s of load, so the cluster serves just in time, and one key 8 s later.
+  script.swallows = [](const Call& call, Duration at) {
+    return at > seconds(5) && at < (call.body.contains(R"("r1")") ? seconds(27) : seconds(19));
+  };
+  const Ran ran = drive(short_plan(), 1, script);
+  EXPECT_THAT(texts_of(ran.summary.vacuous), IsEmpty());
+  EXPECT_GT(ran.took, seconds(27));
+}
+
 TEST(FinalAnswers, ANodesLatestAnswerIsThatOfTheReadThatWasInvokedLast) {
   BankWorkload workload({.accounts = 2});
   FinalAnswers answers(short_plan(), workload);
