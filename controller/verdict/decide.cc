@@ -193,9 +193,10 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
 }
 
 void mark_excused(std::string_view anomaly, std::string what, std::string why, Decision& decision) {
-  report::Excused entry{std::string(anomaly), std::move(what), std::move(why)};
-  // A stored run has it already.
-  if (std::ranges::count(decision.excused, entry) == 0) decision.excused.push_back(std::move(entry));
+  // A stored run has it already, with the reason in the words of its own version.
+  const auto is_same = [&](const report::Excused& old) { return old.anomaly == anomaly && old.what == what; };
+  if (std::ranges::none_of(decision.excused, is_same))
+    decision.excused.push_back({std::string(anomaly), std::move(what), std::move(why)});
 }
 
 RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {

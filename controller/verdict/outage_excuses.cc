@@ -31,7 +31,7 @@ constexpr std::array kOutageExcuseWords = {
     "the system hardly worked before the first fault",
     "this also happens without faults",
     "only a control could show whether a limit on logins is the cause",
-    "the recovery was late on a busy machine, and in time when the round was played again",
+    "the recovery was late on a busy machine, and in time when the round was repeated",
     "Ordeal itself was stalled"};
 
 /// Whether a line of this name is about the round at this time.

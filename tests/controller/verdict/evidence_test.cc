@@ -172,10 +172,12 @@ TEST(Evidence, ABusyMachineIsNotBlamedForAPageOrAQuota) {
 
 TEST(Evidence, AnExcusedOutageStaysInTheVerdictWithItsExcuse) {
   const ShopScenario scenario = draw_shop(Trait::kQuota, 1);
-  const campaign::RunResult run = run_shop(scenario, 1);
+  campaign::RunResult run = run_shop(scenario, 1);
   ASSERT_FALSE(run.verdict.excused.empty());
   EXPECT_EQ(run.verdict.excused.front().why, "this also happens without faults");
   EXPECT_EQ(report::parse_verdict(report::print_verdict(run.verdict))->excused, run.verdict.excused);
+  EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
+  run.verdict.excused.front().why = "the words of an older version";
   EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
 }
 
