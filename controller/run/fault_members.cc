@@ -15,6 +15,15 @@ namespace {
 /// About as long as a change takes without a fault.
 constexpr Duration kChangeLeadMax = milliseconds(400);
 
+/// Whether the request could have led to this change.
+bool asks_for(const FaultRequest& request, NodeId that_node, const MembersFault& change, ClusterView cluster,
+              Rng& rng) {
+  cluster.down = without(cluster.nodes, request.is(FaultShape::kMembersAdd) ? change.added : change.removed);
+  cluster.member_sets.clear();
+  const std::string target = request.target == kThatNode ? node_name(that_node) : request.target;
+  return choose_targets(target.empty() ? "one" : target, cluster, rng).ok();
+}
+
 }  // namespace
 
 bool FaultRunner::is_member_change(const FaultRequest& request) const {
@@ -79,7 +88,11 @@ void FaultRunner::show_members(ClusterView& cluster) const {
 Result<FaultSpec> FaultRunner::choose_member_change(const DueFault& due, ClusterView cluster) {
   if (!members_.broken_command().empty()) return invalid_argument(members_.broken_command());
   if (members_.is_busy()) return Error{ErrorCode::kUnavailable, "an earlier change is still under way"};
-  if (members_.open_change()) return FaultSpec(*members_.open_change());
+  if (const auto& open = members_.open_change()) {
+    if (due.random || asks_for(due.request, that_node_, *open, std::move(cluster), rng_))
+      return FaultSpec(*open);
+    return invalid_argument("an earlier change has an unknown outcome, and must be repeated first");
+  }
   Roster roster{members_.members(), without(cluster.nodes, members_.members()), {}, system_.members->min};
   std::erase_if(roster.spares, [this](NodeId node) { return is_struck_itself(node); });
   std::vector<NodeId> apart = down(/*coming_up=*/true);
