@@ -31,7 +31,7 @@ void FaultRunner::restart(std::vector<NodeId> nodes, Restart why, MonotonicTime 
   }
   if (why == Restart::kToReadCold) {
     if (!std::exchange(has_restarted_cold_, true))
-      output.notes.emplace_back("restarting nodes one at a time, because their memory may hide a loss");
+      output.notes.emplace_back("final check: restarting each node, because its memory may hide a loss");
     kill.declared_grace = kill.declared_grace.value_or(kColdGrace);
     output.steps.push_back("restarting " + name_nodes(kill.nodes));
   }

@@ -192,7 +192,8 @@ void add_init_command(CLI::App& app, std::function<int()>& chosen) {
   add_text(command, "--from", "PATH", *from,
            "Test the application that this compose file, Helm chart or folder of manifests describes.");
   add_text(command, "--like", "CLIENT", *like,
-           "Test a database with an included client: etcd, mongodb, mysql, postgresql, redis or s3.");
+           "Test a database with an included client: etcd, mongodb, mysql (also for MariaDB), postgresql, "
+           "redis or s3.");
   command.get_option("--like")->excludes("--from");
   command.footer("Exit codes: 0 created, 254 bad arguments or an unusable folder, 255 internal error.");
   command.callback([=, &chosen] { chosen = [=] { return init_command(*folder, *from, *like); }; });

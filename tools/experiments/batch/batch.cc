@@ -67,7 +67,10 @@ class ExperimentWork {
 
   /// Returns the exit code. `later_seconds`: of the experiments after this one. `shard` may be null.
   [[nodiscard]] Result<int> run(double later_seconds, shards::ShardWriter* shard) {
-    observer_.say(fmt::format("{}: {}", name(), experiment_.statement));
+    const std::optional<Claim>& claim = experiment_.claim;
+    const bool has_cure = claim && claim->outage && claim->expect == Answer::kRefuted;
+    observer_.say(fmt::format("{}: {}{}", name(), has_cure ? "The cure should refute this: " : "",
+                              experiment_.statement));
     if (std::error_code ignored;
         !exists(folder_.path(), ignored) && exists(folder_.path().parent_path(), ignored))
       observer_.say(
