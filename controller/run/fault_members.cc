@@ -1,6 +1,7 @@
 // The part of FaultRunner that plays changes of an external system's members. Each is recorded as a fault
 // that is active until the members show it, and that has nothing to heal.
 
+#include "common/text_parts.h"
 #include "controller/plan/member_rules.h"
 #include "controller/plan/round_choice.h"
 #include "controller/run/fault_runner.h"
@@ -15,13 +16,19 @@ namespace {
 /// About as long as a change takes without a fault.
 constexpr Duration kChangeLeadMax = milliseconds(400);
 
-/// Whether the request could have led to this change.
-bool asks_for(const FaultRequest& request, NodeId that_node, const MembersFault& change, ClusterView cluster,
-              Rng& rng) {
-  cluster.down = without(cluster.nodes, request.is(FaultShape::kMembersAdd) ? change.added : change.removed);
-  cluster.member_sets.clear();
-  const std::string target = request.target == kThatNode ? node_name(that_node) : request.target;
-  return choose_targets(target.empty() ? "one" : target, cluster, rng).ok();
+/// Whether the request could have led to this change. A target such as `leader` fits any node, because the
+/// roles may have changed since.
+bool asks_for(const FaultRequest& request, NodeId that_node, const MembersFault& change) {
+  const bool adds = request.is(FaultShape::kMembersAdd);
+  if (adds != change.removed.empty()) return false;
+  if (request.is(FaultShape::kMembersReplace) && change.added.empty()) return false;
+  const std::vector<NodeId>& changed = adds ? change.added : change.removed;
+  if (request.target == kThatNode) return std::ranges::contains(changed, that_node);
+  const auto is_changed = [&](std::string_view name) {
+    return std::ranges::contains(changed, parse_node_name(name));
+  };
+  return request.target.empty() || !names_nodes(request.target) ||
+         std::ranges::all_of(split_at(request.target, ", "), is_changed);
 }
 
 }  // namespace
@@ -89,9 +96,10 @@ Result<FaultSpec> FaultRunner::choose_member_change(const DueFault& due, Cluster
   if (!members_.broken_command().empty()) return invalid_argument(members_.broken_command());
   if (members_.is_busy()) return Error{ErrorCode::kUnavailable, "an earlier change is still under way"};
   if (const auto& open = members_.open_change()) {
-    if (due.random || asks_for(due.request, that_node_, *open, std::move(cluster), rng_))
-      return FaultSpec(*open);
-    return invalid_argument("an earlier change has an unknown outcome, and must be repeated first");
+    // No other change can begin, so this one is repeated even for an event that it does not fulfil.
+    if (!asks_for(due.request, that_node_, *open))
+      miss(due, "members " + due.request.target, "an earlier change of unknown outcome was repeated instead");
+    return FaultSpec(*open);
   }
   Roster roster{members_.members(), without(cluster.nodes, members_.members()), {}, system_.members->min};
   std::erase_if(roster.spares, [this](NodeId node) { return is_struck_itself(node); });

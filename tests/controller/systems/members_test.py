@@ -41,12 +41,13 @@ class Members(FolderTest):
         self.finish(self.start_run(), 0, "unknown outcome: remove n1", "exit code 1: not now",
                     "the data on n1")
 
-    def test_only_an_event_that_asks_for_an_open_change_repeats_it(self):
-        changes = events(("add", "n4"), ("remove", "n1"), ("remove", "n2"), ("remove", "n1"))
-        self.describe_cluster(changes, remove="false")
-        output = " ".join(self.finish(self.start_run(), 2).split())
-        self.assertIn("did not occur: members n2: an earlier change has an unknown outcome", output)
-        self.assertEqual(output.count("unknown outcome: remove n1: "), 2)
+    def test_the_repetition_of_an_open_change_fulfils_only_an_event_that_asks_for_it(self):
+        repeats = [("remove", "n1,n2"), ("add", "n5"), ("remove", "one"), ("remove", "n1")]
+        self.describe_cluster(events(("add", "n4"), ("remove", "n1"), *repeats), remove="false")
+        self.finish(self.start_run(), 2)
+        missed = re.findall(r"did not occur: members (\S+): an earlier change",
+                            (self.stored / "verdict.json").read_text())
+        self.assertEqual(set(missed), {"n1,n2", "n5"})
 
     def test_members_that_disagree_in_the_end_are_invalid(self):
         plan = events(("add", "n4")) | {"expect": {"operations": 1, "recovery": "6s"}}
