@@ -1,5 +1,6 @@
 #include "controller/plan/expectations.h"
 
+#include "controller/plan/protocol_rules.h"
 #include "nemesis/faults/repetition.h"
 #include "nemesis/faults/traits.h"
 
@@ -51,6 +52,9 @@ void fit_random_faults(Plan& plan, const std::function<bool(std::string_view pat
   const auto needs_peers = [](const std::string& kind) { return fault_traits(kind).cuts_links; };
   if (plan.nodes == 1 && !written("faults.random.kinds") && !std::ranges::all_of(random.kinds, needs_peers))
     std::erase_if(random.kinds, needs_peers);
+  if (const ProtocolRow* protocol = find_protocol(plan.protocol);
+      protocol != nullptr && !protocol->powers.leader && !written("faults.random.targets"))
+    random.targets = default_plan_of(*protocol).random_faults.value().targets;
   if (std::max(random.gap_max, random.duration_max) <= plan.time_limit) return;
   const auto fit = [&](std::string_view path, Duration& least, Duration& most, std::int64_t share) {
     if (written(path)) return;

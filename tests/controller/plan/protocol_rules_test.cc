@@ -40,6 +40,7 @@ TEST(ProtocolRules, RefuseFaultsForWhichTheProtocolHasNothing) {
   EXPECT_EQ(refusal_of_event("when: before-sync, node: n2, fault: kill, target: that-node"), "taken");
   EXPECT_THAT(refusal_of("faults: {random: {kinds: [kill], targets: [one, leader]}}"),
               HasSubstr("faults.random.targets has leader, but single-copy has no leader"));
+  EXPECT_EQ(refusal_of("faults: {random: {kinds: [kill]}}"), "taken");
   EXPECT_THAT(refusal_of("faults: {random: {kinds: [transfer], targets: [one]}}"),
               HasSubstr("faults.random.kinds has transfer, but single-copy"));
 }
