@@ -39,9 +39,9 @@ Result<FileTexts> with_name(FileTexts files, const std::string& name, const fs::
 Result<FileTexts> read_client_template(const std::string& like, const std::string& name) {
   const std::vector<std::string_view>& names = env::included_client_names();
   if (std::ranges::count(names, like) == 0)
-    return invalid_argument(fmt::format("--like is '{}'; allowed: {}. For MariaDB, use mysql{}",
-                                        terminal_text(like), fmt::join(names, ", "),
-                                        did_you_mean(like, names)));
+    return invalid_argument(
+        fmt::format("--like is '{}'; allowed: {}{}", terminal_text(like), fmt::join(names, ", "),
+                    like == "mariadb" ? ". For MariaDB, use mysql" : did_you_mean(like, names)));
   const fs::path file = fs::path(shipped_systems_folder()) / "clients/templates" / (like + ".yaml");
   const Result<std::string> text = os::read_file(file);
   return with_name({{"system.yaml", text.ok() ? *text : ""}}, name, file);
