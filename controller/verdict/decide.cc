@@ -4,6 +4,7 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
+#include "controller/report/node_names.h"
 #include "controller/verdict/assertions.h"
 #include "controller/verdict/commands/control.h"
 #include "controller/verdict/damaged_nodes.h"
@@ -13,6 +14,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 namespace ordeal::verdict {
 namespace {
@@ -26,6 +28,14 @@ bool any_is(const std::vector<Finding>& findings, Verdict verdict) {
 void worst_first(std::vector<Finding>& findings) {
   std::stable_sort(findings.begin(), findings.end(),
                    [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
+}
+
+/// A stored run has its excuses already, with the nodes' own names and the reasons of its own version.
+void drop_repeats(const std::vector<std::string>& node_names, std::vector<report::Excused>& excused) {
+  std::set<std::pair<std::string, std::string>> seen;
+  std::erase_if(excused, [&](const report::Excused& entry) {
+    return !seen.emplace(entry.anomaly, report::with_node_names(entry.what, node_names)).second;
+  });
 }
 
 /// Whether a reason for a vacuous run voids only some of its faults, and says nothing against its answers.
@@ -157,6 +167,7 @@ class Judge {
   }
 
   void conclude() {
+    drop_repeats(evidence_.info.node_names, decision_.excused);
     decision_.verdict = judge(decision_.findings, decision_.vacuous);
     // A run that shows what is wrong proves something, though it could not do all that its plan expects.
     std::vector<VacuousReason> outranked;
@@ -193,10 +204,7 @@ Decision decide(const Plan* plan, const HistoryTable& history, const Evidence& e
 }
 
 void mark_excused(std::string_view anomaly, std::string what, std::string why, Decision& decision) {
-  // A stored run has it already, with the reason in the words of its own version.
-  const auto is_same = [&](const report::Excused& old) { return old.anomaly == anomaly && old.what == what; };
-  if (std::ranges::none_of(decision.excused, is_same))
-    decision.excused.push_back({std::string(anomaly), std::move(what), std::move(why)});
+  decision.excused.push_back({std::string(anomaly), std::move(what), std::move(why)});
 }
 
 RunVerdict judge(const std::vector<Finding>& findings, const std::vector<VacuousReason>& vacuous) {

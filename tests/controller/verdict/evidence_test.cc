@@ -181,6 +181,14 @@ TEST(Evidence, AnExcusedOutageStaysInTheVerdictWithItsExcuse) {
   EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
 }
 
+TEST(Evidence, AStoredExcuseThatNamesANodeIsListedOnce) {
+  ShopScenario scenario = draw_shop(Trait::kQuota, 1);
+  scenario.plan.expect_served = 1000;
+  const campaign::RunResult run = run_shop(scenario, 1);
+  ASSERT_TRUE(std::ranges::contains(run.verdict.excused, "too-few-served", &report::Excused::anomaly));
+  EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
+}
+
 TEST(Evidence, AHalfDoneWriteOfUnknownOutcomeDiffersAndFailsNoRound) {
   const report::VerdictRecord record = run_shop(draw_shop(Trait::kLeavesOrders, 1), 1).verdict;
   EXPECT_EQ(record.verdict, report::RunVerdict::kValid);
