@@ -179,7 +179,8 @@ std::vector<Unchecked> unchecked_by_plan(const Plan& plan, const HistoryTable& h
         {"recovery-time", "the time to recover from a fault, for which Maelstrom has no limit"});
   } else if (std::ranges::any_of(faults, is_kill) && std::ranges::none_of(faults, loses_unsynced)) {
     unchecked.push_back(
-        {"durability", "durability, because a kill keeps unsynced writes. The fault power drops them"});
+        {"durability",
+         "durability under a power loss, because a kill keeps unsynced writes. The fault power drops them"});
   }
   return unchecked;
 }

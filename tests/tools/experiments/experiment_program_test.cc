@@ -304,6 +304,9 @@ TEST_F(ExperimentProgram, LeadsFromTheOverviewToTheOutagesAndTheirCures) {
   EXPECT_THAT(
       run_program({"ordeal", "claims", "outages", "--store", path("store")}).out,
       AllOf(HasSubstr("outage-knight-capital: "), HasSubstr("With --rival"), Not(HasSubstr("pick-two"))));
+  const Finished cure = run_program(
+      {"ordeal", "claims", "run", "outage-ebs-storm", "--rival", "--judge", "--store", path("store")});
+  EXPECT_THAT(cure.out + cure.err, HasSubstr("the cure sets system.backlog to 80kb"));
 }
 
 TEST_F(ExperimentProgram, DropsAPublishedResultWhoseProgramHasChanged) {

@@ -1,11 +1,13 @@
 #include "tools/experiments/batch/batch.h"
 
 #include "checkers/formats/json_text.h"
+#include "common/user_text.h"
 #include "controller/campaign/interrupt.h"
 #include "controller/store/store.h"
 #include "tools/experiments/finding.h"
 #include "tools/experiments/pages/experiment_page.h"
 #include "tools/experiments/result_json.h"
+#include "tools/experiments/tree.h"
 #include "tools/experiments/words.h"
 
 #include <fmt/format.h>
@@ -71,6 +73,11 @@ class ExperimentWork {
     const bool has_cure = claim && claim->outage && claim->expect == Answer::kRefuted;
     observer_.say(fmt::format("{}: {}{}", name(), has_cure ? "The cure should refute this: " : "",
                               experiment_.statement));
+    if (has_cure) {
+      const Tree written = read_tree(experiment_.text, name()).value();
+      for (const Tree& change : written.at("rival").at("with").items)
+        observer_.say(terminal_text(fmt::format("  the cure sets {} to {}", change.key, tree_words(change))));
+    }
     if (std::error_code ignored;
         !exists(folder_.path(), ignored) && exists(folder_.path().parent_path(), ignored))
       observer_.say(
