@@ -182,10 +182,10 @@ TEST(Evidence, AnExcusedOutageStaysInTheVerdictWithItsExcuse) {
 }
 
 TEST(Evidence, AStoredExcuseThatNamesANodeIsListedOnce) {
-  ShopScenario scenario = draw_shop(Trait::kQuota, 1);
-  scenario.plan.expect_served = 1000;
+  const ShopScenario scenario = draw_shop(Trait::kLoginQuota, 1);
   const campaign::RunResult run = run_shop(scenario, 1);
-  ASSERT_TRUE(std::ranges::contains(run.verdict.excused, "too-few-served", &report::Excused::anomaly));
+  ASSERT_FALSE(run.verdict.excused.empty());
+  EXPECT_THAT(run.verdict.excused.front().what, ::testing::HasSubstr("kill db-1"));
   EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
 }
 
