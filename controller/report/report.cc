@@ -22,6 +22,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 namespace ordeal::report {
@@ -142,6 +143,12 @@ void use_node_names(const std::vector<std::string>& names, VerdictRecord& record
   }
 }
 
+/// A stored run has its excuses already, with the nodes' own names and the reasons of its own version.
+void drop_repeats(std::vector<Excused>& excused) {
+  std::set<std::pair<std::string, std::string>> seen;
+  std::erase_if(excused, [&](const Excused& old) { return !seen.emplace(old.anomaly, old.what).second; });
+}
+
 }  // namespace
 
 VerdictRecord make_verdict(const ReportInput& input) {
@@ -166,6 +173,7 @@ VerdictRecord make_verdict(const ReportInput& input) {
                        : make_headline(input.history, input.findings, input.info.leaders, input.info.nodes);
   if (record.verdict == RunVerdict::kInvalid) record.log_lines = input.log_lines;
   use_node_names(input.info.node_names, record);
+  drop_repeats(record.excused);
   return record;
 }
 

@@ -4,7 +4,6 @@
 #include "controller/plan/lock_rules.h"
 #include "controller/plan/promise.h"
 #include "controller/plan/system_kind.h"
-#include "controller/report/node_names.h"
 #include "controller/verdict/assertions.h"
 #include "controller/verdict/commands/control.h"
 #include "controller/verdict/damaged_nodes.h"
@@ -14,7 +13,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 
 namespace ordeal::verdict {
 namespace {
@@ -28,14 +26,6 @@ bool any_is(const std::vector<Finding>& findings, Verdict verdict) {
 void worst_first(std::vector<Finding>& findings) {
   std::stable_sort(findings.begin(), findings.end(),
                    [](const Finding& a, const Finding& b) { return a.verdict > b.verdict; });
-}
-
-/// A stored run has its excuses already, with the nodes' own names and the reasons of its own version.
-void drop_repeats(const std::vector<std::string>& node_names, std::vector<report::Excused>& excused) {
-  std::set<std::pair<std::string, std::string>> seen;
-  std::erase_if(excused, [&](const report::Excused& entry) {
-    return !seen.emplace(entry.anomaly, report::with_node_names(entry.what, node_names)).second;
-  });
 }
 
 /// Whether a reason for a vacuous run voids only some of its faults, and says nothing against its answers.
@@ -167,7 +157,6 @@ class Judge {
   }
 
   void conclude() {
-    drop_repeats(evidence_.info.node_names, decision_.excused);
     decision_.verdict = judge(decision_.findings, decision_.vacuous);
     // A run that shows what is wrong proves something, though it could not do all that its plan expects.
     std::vector<VacuousReason> outranked;

@@ -9,6 +9,7 @@
 #include "tests/controller/verdict/virtual_run.h"
 
 #include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -88,6 +89,13 @@ verdict::Decision decide_again(const Plan& plan, const campaign::RunResult& run)
   evidence.info = run.info;
   evidence.stored = {.record = run.verdict};
   return verdict::decide(&plan, run.history, evidence);
+}
+
+std::vector<report::Excused> excused_again(const Plan& plan, const campaign::RunResult& run) {
+  report::ReportInput input;
+  input.info = run.info;
+  input.excused = decide_again(plan, run).excused;
+  return report::make_verdict(input).excused;
 }
 
 void expect_only_the_database_blamed(const report::VerdictRecord& record) {
@@ -176,9 +184,9 @@ TEST(Evidence, AnExcusedOutageStaysInTheVerdictWithItsExcuse) {
   ASSERT_FALSE(run.verdict.excused.empty());
   EXPECT_EQ(run.verdict.excused.front().why, "this also happens without faults");
   EXPECT_EQ(report::parse_verdict(report::print_verdict(run.verdict))->excused, run.verdict.excused);
-  EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
+  EXPECT_EQ(excused_again(scenario.plan, run), run.verdict.excused);
   run.verdict.excused.front().why = "the words of an older version";
-  EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
+  EXPECT_EQ(excused_again(scenario.plan, run), run.verdict.excused);
 }
 
 TEST(Evidence, AStoredExcuseThatNamesANodeIsListedOnce) {
@@ -186,7 +194,7 @@ TEST(Evidence, AStoredExcuseThatNamesANodeIsListedOnce) {
   const campaign::RunResult run = run_shop(scenario, 1);
   ASSERT_FALSE(run.verdict.excused.empty());
   EXPECT_THAT(run.verdict.excused.front().what, ::testing::HasSubstr("kill db-1"));
-  EXPECT_EQ(decide_again(scenario.plan, run).excused, run.verdict.excused);
+  EXPECT_EQ(excused_again(scenario.plan, run), run.verdict.excused);
 }
 
 TEST(Evidence, AHalfDoneWriteOfUnknownOutcomeDiffersAndFailsNoRound) {
