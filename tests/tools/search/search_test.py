@@ -260,11 +260,14 @@ class Known(ProgramTest):
     def test_an_entry_accepts_one_crash_by_its_stack(self):
         folder = shutil.copytree(TOY, self.top / "toy")
         (folder / "fragile.py").write_text(
-            "import os, signal, sys\ndef recover(mark):\n"
+            "import os, sys\ndef recover(mark):\n"
             "    assert not os.path.exists(mark), 'started twice'\n"
-            "    open(mark, 'w').close()\nrecover(sys.argv[1] + '/mark')\nsignal.pause()\n")
-        fragile = '  processes:\n    fragile: [python3, "{{folder}}/fragile.py", "{{data}}"]\n'
-        text = (TOY / "system.yaml").read_text().replace("  processes:\n", fragile)
+            "    open(mark, 'w').close()\nrecover(sys.argv[1] + '/mark')\n"
+            "os.execv(sys.executable, sys.argv[2:])\n")
+        # It starts the server, so the round cannot end before the crash, however late that comes.
+        server = 'python3, -BS, "{{folder}}/{{server}}.py"'
+        fragile = 'python3, "{{folder}}/fragile.py", "{{data}}", ' + server
+        text = (TOY / "system.yaml").read_text().replace(server, fragile)
         kill = {"round": 1, "at": "0s", "for": "100ms", "fault": "kill", "target": "n1"}
         for function, is_accepted in ("recover", True), ("compact", False):
             symptom = f"crash in fragile.{function} < *: AssertionError: started twice"
