@@ -205,6 +205,13 @@ YAML
   k wait pods --all --for=condition=Ready --timeout=3m
   while sleep 2; do k create -f pods.yaml > /dev/null 2>&1 || true; done &
   changes 'fault: evict, target: n1' 'fault: delete-pod, target: n2'
-  verdict_is 0 --system http --set port=8080 -l store=db --kubeconfig owner.conf --plan plan.yaml
+  local own=(--system http --set port=8080 -l store=db --kubeconfig owner.conf --plan plan.yaml)
+  # The role admin does not cover a custom resource, whose label may forbid attaching.
+  run 254 "${own[@]}"
+  says 'you may not read store/db'
+  k create role store --verb=get --resource=stores.lab.example
+  k create rolebinding store --role=store --serviceaccount="$namespace:owner"
+  eventually k auth can-i get stores.lab.example --as "system:serviceaccount:$namespace:owner"
+  verdict_is 0 "${own[@]}"
   all_verified 2
 }
