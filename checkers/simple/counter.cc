@@ -89,7 +89,7 @@ class CounterRun {
     const std::int64_t zero = 0;
     const std::int64_t* seen = result.is_nil() ? &zero : result.as_int();
     if (seen == nullptr)
-      return give_up(fmt::format("operation {} read {}, which is not an integer",
+      return give_up(fmt::format("operation {} read {}, which is not a 64-bit integer",
                                  history_.number(operation.invoke), to_text(result)));
     // It may have read at any moment while it was open, so the widest bounds count.
     const Bounds allowed = {.low = lowest_.find(operation.invoke), .high = highest_.find(operation.invoke)};

@@ -180,7 +180,7 @@ class CrdtCounterRun {
   void read(const OperationRow& operation, const CounterKey& key) {
     const Value result = result_of(history_, operation);
     if (result.as_int() == nullptr && !result.is_nil()) {
-      return give_up(fmt::format("operation {} read {}, which is not an integer",
+      return give_up(fmt::format("operation {} read {}, which is not a 64-bit integer",
                                  history_.number(operation.invoke), to_text(result)));
     }
     ++reads_;

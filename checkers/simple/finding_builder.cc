@@ -116,7 +116,7 @@ Result<std::int64_t> delta_of(const HistoryTable& history, const OperationRow& o
   const std::int64_t sign = f == "decrement" ? -1 : 1;
   if (f != "add" && argument.is_nil()) return sign;
   if (argument.as_int() == nullptr || *argument.as_int() == INT64_MIN) {
-    return invalid_argument(fmt::format("operation {} adds {}, which is not an integer",
+    return invalid_argument(fmt::format("operation {} adds {}, which is not a 64-bit integer",
                                         history.number(operation.invoke), to_text(argument)));
   }
   return sign * *argument.as_int();

@@ -367,7 +367,7 @@ class LockSafetyRun {
     if (f != "increment" && f != "add" && f != "decrement") return std::nullopt;
     const Result<std::int64_t> delta = delta_of(history_, used.operation);
     if (delta.ok()) return *delta;
-    malformed(used.operation, "adds a value that is not an integer");
+    malformed(used.operation, "adds a value that is not a 64-bit integer");
     return std::nullopt;
   }
 
@@ -415,7 +415,8 @@ class LockSafetyRun {
     const Value result = result_of(history_, read->operation);
     if (!fits) return malformed(read->operation, "reads a sum that does not fit into 64 bits");
     if (result.as_int() == nullptr && !result.is_nil())
-      return malformed(read->operation, fmt::format("read {}, which is not an integer", to_text(result)));
+      return malformed(read->operation,
+                       fmt::format("read {}, which is not a 64-bit integer", to_text(result)));
     applies(LockPart::kHarm);
     const std::int64_t value = result.is_nil() ? 0 : *result.as_int();
     if (low <= value && value <= high) return;
