@@ -136,7 +136,7 @@ Status write_minimised(const std::string& path, const campaign::CheckedRun& chec
   fmt::print("minimised: {} ({} of {} events{}{})\n", path, small.size(), events,
              report.transactions ? ", with synthetic times" : "", is_other ? ", for --model " + told : "");
   if (small.size() == events && small.size() > 2 * checked.run.verdict.headline.operations.size())
-    fmt::print("note: no operation could be left out. The report shows the ones that matter\n");
+    fmt::print("note: no operation was left out. The report shows the ones that matter\n");
   return {};
 }
 
@@ -284,7 +284,7 @@ void add_check_command(CLI::App& app, std::function<int()>& chosen) {
            "stronger levels.");
   add_text(
       command, "--minimise,--minimize", "FILE", options->minimise,
-      "Reduce an invalid history to a minimal counterexample, and write it to FILE. This is not "
+      "Reduce an invalid history to a small counterexample, and write it to FILE. This is not "
       "available for availability, bank-transfers, convergence, crdt-*, echo, kafka-*, leases, revisions or "
       "maelstrom-*.");
   add_text(command, "--report", "FILE", options->report, "Write an HTML report to FILE.");
