@@ -99,12 +99,14 @@ class BuiltSite(unittest.TestCase):
         lines = "\n".join(self.browser.texts("article pre > code")).splitlines()
         return [line for line in lines if COMMAND.match(line)]
 
-    def run_lessons(self, slow):
+    def run_lessons(self, slow, lessons="*"):
         """Runs the slow commands too, or only the others."""
         course = Path(self.enterContext(tempfile.TemporaryDirectory())) / "course"
         ordeal = Path(os.environ["ORDEAL"]).absolute()
         environment = os.environ | {"PATH": f"{ordeal.parent}:{os.environ['PATH']}"}
-        for page in sorted(self.root.glob("lessons/*/lesson.html")):
+        pages = sorted(self.root.glob(f"lessons/{lessons}/lesson.html"))
+        self.assertTrue(pages)
+        for page in pages:
             number = page.parent.name[:2]
             source = (SOURCE / "lessons" / page.parent.name / "lesson.md").read_text()
             written = [line for line in re.findall(r"(?m)^ {4,}(.*)", source) if COMMAND.match(line)]
@@ -128,8 +130,12 @@ class BuiltSite(unittest.TestCase):
 
 
 class SlowLessons(BuiltSite):
-    def test_every_copied_command_runs(self):
-        self.run_lessons(slow=True)
+    """Each lesson is a case, so that several jobs can share them."""
+
+
+for lesson in sorted(SOURCE.glob("lessons/*/lesson.md")):
+    setattr(SlowLessons, f"test_every_copied_command_of_lesson_{lesson.parent.name[:2]}_runs",
+            functools.partialmethod(BuiltSite.run_lessons, slow=True, lessons=lesson.parent.name))
 
 
 class Site(BuiltSite):

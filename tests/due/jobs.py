@@ -32,9 +32,9 @@ SHARDS = {"chart_long_test": 7, "compose_long_test": 6, "disks_docker_test": 4, 
           "data_long_test": 4, "footprints_long_test": 3, "guest_long_test": 8, "labs_matrix_test": 6,
           "real_applications_test": 4, "ssh_long_test": 3, "tester_test": 4, "variation_long_test": 2,
           "claim_systems_long_test": 5, "claim_outages_long_test": 5, "races_long_test": 2,
-          "races_real_test": 4}
+          "races_real_test": 4, "site_lessons_test": 5}
 MINUTES_OF_TEST = {"chart_long_test": 15, "claim_programs_test": 25, "lessons_class_test": 15,
-                   "real_applications_test": 20}
+                   "real_applications_test": 20, "site_lessons_test": 15}
 # A test's folder mirrors the folder that it tests. These test others too.
 FOLDERS_OF_TESTS = {"stored": ["controller", "tools"], "controller/results": ["tests/stored"],
                     "tools/experiments": ["claims"],
