@@ -8,6 +8,7 @@
 #include "controller/plan/system_kind.h"
 #include "controller/report/headline/subject.h"
 #include "controller/run/commands/command_terms.h"
+#include "controller/systems/external/foreign.h"
 #include "controller/systems/external/own_parts.h"
 #include "controller/systems/external/program_checker.h"
 #include "controller/systems/external/program_model.h"
@@ -127,7 +128,8 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   const std::optional<std::filesystem::path> run = run_directory(history);
   // Whoever names a model wants to know that alone.
   const bool as_planned = run && options.model.empty();
-  const std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
+  std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
+  if (plan && system_kind(*plan).has_folder) env::restore_system(*run / env::kSystemCopy, *plan);
   if (!system.empty() && (!as_planned || !plan))
     return invalid_argument(
         "--system needs the folder of a stored run, and cannot be combined with --model or --model-program");

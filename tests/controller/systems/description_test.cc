@@ -268,6 +268,17 @@ TEST(SystemDescription, ASystemMayTakeAsLongToStartAsToRecover) {
   EXPECT_THAT(error_of(with("start_timeout: 0")), HasSubstr("allowed: 1s to"));
 }
 
+TEST(SystemDescription, AStoredRunGetsItsLimitsBackFromItsCopy) {
+  const test::TemporaryDirectory folder;
+  Plan plan;
+  env::restore_system(folder.path(), plan);
+  EXPECT_EQ(plan.system, SystemPlan());
+  static_cast<void>(folder.write("system.yaml", with("start_timeout: 2min")));
+  env::restore_system(folder.path(), plan);
+  EXPECT_TRUE(plan.system.declares_start_timeout);
+  EXPECT_EQ(plan.system.start_timeout, seconds(120));
+}
+
 TEST(SystemDescription, IsTheSameHoweverAnEditorSavedIt) {
   std::string windows = "\xef\xbb\xbf";
   std::string wide = "\xff\xfe";
