@@ -112,7 +112,8 @@ class Script(Toy):
 
     def test_a_bug_that_needs_no_fault_is_not_confirmed(self):
         self.run_store(POWER)
-        (self.top / "store/latest/system/server.py").write_text(SERVER.replace('"a")', '"w")'))
+        # The export reads the exact copy, because the published one lacks the system's credentials.
+        (self.top / "store/latest/.private/system/server.py").write_text(SERVER.replace('"a")', '"w")'))
         self.assertIn("It also did without the faults", self.verify(2)[1])
 
     def test_it_plays_other_faults_and_names_the_one_that_it_cannot(self):
