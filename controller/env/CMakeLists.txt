@@ -1,5 +1,5 @@
 ordeal_library(env_core
-  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h credentials.h doctor.h fault_support.h guest_needs.h namespaces.h place.h lost_supervisor.h own_machine.h print_note.h replica_end.h
+  HEADERS addresses.h application/application.h bad_access.h beside.h cluster.h credentials.h doctor.h fault_support.h guest_needs.h interpreters.h namespaces.h place.h lost_supervisor.h own_machine.h print_note.h replica_end.h
           application/other_entries.h application/outside_hosts.h application/start_watch.h
           container/archive.h container/caretaker.h container/image.h container/run_owner.h
           driver/contact.h driver/counter_reader.h driver/driver.h driver/fault_injector.h driver/http_contact.h driver/run_queue.h

@@ -1,5 +1,6 @@
 #include "controller/env/docker/machine_files.h"
 
+#include "controller/env/interpreters.h"
 #include "os/process.h"
 
 #include <algorithm>
@@ -30,9 +31,9 @@ std::vector<std::string> programs_to_pack(const System& system) {
     std::error_code missing;
     const std::string file = std::filesystem::canonical(path, missing);
     if (missing) return !path.empty();
-    // The script of a version manager (pyenv, rbenv) is not in the container, where PATH leads on to
-    // /usr/bin.
-    if (path != program && std::ifstream(file).get() == '#' &&
+    // Neither an interpreter nor the script of its version manager works alone. In the container, PATH then
+    // leads on to /usr/bin.
+    if (path != program && (names_interpreter(program) || std::ifstream(file).get() == '#') &&
         std::filesystem::exists("/usr/bin/" + program, missing))
       return true;
     return std::any_of(mounts.begin(), mounts.end(), [&](const Mount& mount) {

@@ -3,6 +3,7 @@
 #include "common/text_parts.h"
 #include "common/user_text.h"
 #include "controller/env/container/image.h"
+#include "controller/env/interpreters.h"
 #include "controller/env/vm/packages.h"
 #include "os/files.h"
 #include "os/process.h"
@@ -40,8 +41,6 @@ constexpr std::array kModuleFolders = {"modules.",
                                        "kernel/drivers/block/null_blk/",
                                        "kernel/drivers/net/ifb",
                                        "kernel/drivers/net/veth"};
-/// Such a program is nothing without its library, which only a package can tell.
-constexpr std::array<std::string_view, 6> kInterpreters = {"java", "node", "perl", "php", "python", "ruby"};
 
 bool begins_with_any(std::string_view text, const auto& prefixes) {
   return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return text.starts_with(prefix); });
@@ -187,9 +186,8 @@ class Chooser {
       const std::string usual = "/usr/bin/" + word;
       if (const auto owner = owners.find(real_path(file)); owner != owners.end()) {
         wanted_.push_back(owner->second);
-      } else if (is_name &&
-                 std::ranges::count(kInterpreters, word.substr(0, word.find_first_of("0123456789"))) > 0 &&
-                 !chosen_.files.contains(real_path(file)) && has_right(usual, fs::perms::others_exec)) {
+      } else if (is_name && names_interpreter(word) && !chosen_.files.contains(real_path(file)) &&
+                 has_right(usual, fs::perms::others_exec)) {
         chosen_.notes.push_back(
             fmt::format("the guest runs {} in place of {}, which no package has installed", usual,
                         terminal_text(file.string())));

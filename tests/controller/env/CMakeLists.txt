@@ -2,7 +2,7 @@ ordeal_test(env_test SOURCES addresses_test.cc faults/cluster_state_test.cc driv
             driver/counter_reader_test.cc
             DEPS ordeal::env ordeal::test_support)
 ordeal_test(env_docker_test SOURCES container/archive_test.cc docker/context_test.cc docker/engine_test.cc docker/replies_test.cc
-                                    docker/service_test.cc
+                                    docker/machine_files_test.cc docker/service_test.cc
             DEPS ordeal::env ordeal::test_support Boost::json)
 ordeal_test(env_ssh_test SOURCES ssh/machines_test.cc DEPS ordeal::env)
 ordeal_test(env_agents_test SOURCES faults/agents_test.cc faults/agents_return_test.cc DEPS ordeal::env LABEL integration)
