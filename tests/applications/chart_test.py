@@ -24,6 +24,7 @@ def setUpModule():
 class Long(LongShop, Shop):
     source = "chart"
     flags = ["--image", IMAGE]
+    database = "db-0"  # The pods of a StatefulSet count from 0.
 
     def leftovers(self):
         def names(kind):

@@ -103,6 +103,7 @@ class Mock:
 
 
 class Shop(unittest.TestCase):
+    database = "db-1"
     source = ""  # in the example
     flags = []
 
@@ -160,7 +161,7 @@ class Shop(unittest.TestCase):
         said = self.run_shop(1, FAULTS_ON_DB)
         self.assertEqual(self.anomalies(), ["lost"], said)
         self.assert_faults_on_db_were_verified()
-        self.assertIn("db-1", said)
+        self.assertIn(self.database, said)
         self.assertEqual(self.components()["worker"]["connects_to"], ["db", "queue"])
         self.assertEqual(self.leftovers(), [])
 
@@ -201,12 +202,12 @@ class LongShop:
         self.use_orders_client()
         self.set_mode("safe")
         said = self.ordeal(0, *self.run_arguments(FAULTS_IN_WRITES), "--verbose")
-        self.assertRegex(said, r"injected: kill db-1 at sync \S*pg_wal/#")
-        self.assertRegex(said, r"power torn db-1: emulated the loss")
+        self.assertRegex(said, rf"injected: kill {self.database} at sync \S*pg_wal/#")
+        self.assertRegex(said, f"power torn {self.database}: emulated the loss")
         # The summary names only the first files that lost something.
         torn = [line for line in self.stored("history.jsonl").splitlines() if '"torn"' in line]
         self.assertRegex("\n".join(torn), r"pg_wal/\w+ kept \d+ of [1-9]\d* changed sectors")
-        self.assertRegex(said, r"power strict db-1: emulated the loss")
+        self.assertRegex(said, f"power strict {self.database}: emulated the loss")
         self.assertIn("faults: 3 requested, 3 took effect", said)
 
     def load_resolvers(self):
