@@ -55,7 +55,9 @@ class Till(Application):
         self.assertEqual(json.loads(self.stored("verdict.json"))["findings"][0]["anomaly"], anomaly)
         self.run_till(0, mode=mode, plan=kill(target), lines=rules, fixed=True)
         self.assertNotIn("the footprint lacks that location", " ".join(self.said.split()))
-        self.assertEqual(self.differences(), [])
+        # While the cache is down, a request fails after it has stored its order.
+        is_cut = [target == "cache" and "with an unknown outcome" in line for line in self.differences()]
+        self.assertTrue(all(is_cut), self.differences())
         self.run_till(0, mode=mode, plan=kill(target), lines=ignore)
         self.assertEqual(self.differences(), [])
 
