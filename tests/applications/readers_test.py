@@ -179,12 +179,12 @@ sqlite3.connect("/data/app.db", timeout=30).execute("vacuum into '/data/backup.d
 class MariaDb(Store):
     image = ["--env=MYSQL_ROOT_PASSWORD=pw", "--env=MYSQL_DATABASE=app", "--env=MYSQL_USER=u",
              "--env=MYSQL_PASSWORD=p", "real.local/mariadb:10.11"]
-    client_program = "mariadb -h 127.0.0.1 -uroot -ppw app --default-character-set=utf8mb4 --binary-mode"
+    client_program = "mariadb -uroot -ppw app --default-character-set=utf8mb4 --binary-mode"
     own = "create table own (a text, u uuid) with system versioning; insert into own values (@m, uuid());"
 
     def test_all_kinds_of_tables(self):
         self.start("mariadb -h 127.0.0.1 -uu -pp app || mysql -h 127.0.0.1 -uu -pp app", *self.image)
-        self.inside(self.client_program.replace("-h 127.0.0.1 ", ""), rf"""set @m = '{MARK}'; {self.own}
+        self.inside(self.client_program, rf"""set @m = '{MARK}'; {self.own}
             create table plain (id int auto_increment primary key, a text, s enum('paid'), b bit(1));
             create table child (id int primary key, p int, foreign key (p) references plain(id));
             create table grandchild (c int, foreign key (c) references child(id));
