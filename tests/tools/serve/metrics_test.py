@@ -123,11 +123,13 @@ class Dashboard(Case):
         self.fail(f"Prometheus never had {query}:\n{(self.folder / 'prometheus.log').read_text()}")
 
     def scrape_a_run(self) -> None:
-        metrics, web = free_ports(2)
-        job = {"job_name": "ordeal", "scrape_interval": "400ms",
-               "static_configs": [{"targets": [f"127.0.0.1:{metrics}"]}]}
-        # As when both the run and `ordeal serve` are scraped. No panel may count the run twice.
-        jobs = [job, {**job, "job_name": "again"}]
+        metrics, served, web = free_ports(3)
+        # Both the run and `ordeal serve` are scraped, and no panel may count the run twice. Each has one
+        # scraper, because it ends as soon as any scraper has got the verdict.
+        jobs = [{"job_name": name, "scrape_interval": "400ms",
+                 "static_configs": [{"targets": [f"127.0.0.1:{port}"]}]}
+                for name, port in (("run", metrics), ("serve", served))]
+        server = self.start(ORDEAL, "serve", f"--port={served}", "--metrics-wait=1h")
         (self.folder / "prometheus.yml").write_text(json.dumps({"scrape_configs": jobs}))
         (self.folder / "plan.yaml").write_text(PLAN)
         self.api = f"http://127.0.0.1:{web}/api/v1"
@@ -135,12 +137,14 @@ class Dashboard(Case):
             "prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
             f"--web.listen-address=127.0.0.1:{web}",
             output=self.enterContext(open(self.folder / "prometheus.log", "w")))
-        self.wait_for("up")
+        self.wait_for('up{job="serve"} == 1')
         self.began = time.time()
         run = self.start(ORDEAL, "run", "--plan=plan.yaml", "--seed=1", f"--metrics={metrics}",
                          "--metrics-wait=1h")
         said = run.communicate()[0]
         self.assertEqual(run.returncode, 0, said)
+        server.terminate()
+        self.assertEqual(server.wait(), 0)
         # The dashboard must still show the result when the controller has gone.
         self.wait_for("up == 0 and max_over_time(up[1h]) == 1 unless on () ordeal_run_info")
         self.ended = time.time()
