@@ -77,6 +77,10 @@ Finding check_register_strictly(const HistoryTable& history, const Budget& budge
   return make_linearizable_register_checker({})->check(rewritten(history, absent_as_nil), budget);
 }
 
+Finding check_drained_log(const HistoryTable& history, const Budget& budget) {
+  return make_kafka_log_checker(FinalPolls::kOfEverything)->check(history, budget);
+}
+
 CheckFunction check_of(std::shared_ptr<const Checker> checker) {
   return [checker = std::move(checker)](const HistoryTable& history, const Budget& budget) {
     return checker->check(history, budget);
@@ -256,8 +260,7 @@ std::vector<std::unique_ptr<Checker>> make_maelstrom_checkers(std::string_view w
         {.initial = {}, .failed_cas = FailedCas::kNothing, .nil_read = NilRead::kNothing, .kind = {}}));
     stricter = check_register_strictly;
   } else if (workload == "kafka") {
-    list.push_back(
-        after_final_reads("kafka-log-drained", check_of(make_kafka_log_checker(FinalPolls::kOfEverything))));
+    list.push_back(after_final_reads("kafka-log-drained", check_drained_log));
     stricter = check_of(after_final_reads("committed-offsets", check_committed_offsets));
   } else {
     stricter = add_transaction_checkers(workload == "txn-list-append", options.consistency_models, list);
