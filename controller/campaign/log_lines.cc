@@ -131,15 +131,21 @@ std::optional<report::CrashName> name_crash(const std::filesystem::path& file, c
   CrashStack stack;
   std::ifstream stream(file);
   std::uint64_t read = 0;
+  Duration previous;
+  std::optional<report::CrashName> name;
   for (std::string line; std::getline(stream, line);) {
     const auto reached = times.lower_bound(++read);
     const Duration at = reached == times.end() ? crashed + kLateNote : reached->second;
-    if (!times.empty() && at > crashed + kLogDelay && (at > crashed + kLateNote || stack.name(by_signal)))
-      break;
+    if (!times.empty() && at > crashed + kLogDelay) {
+      // A late note has the whole trace, and perhaps the first lines of the next life.
+      if (auto so_far = stack.name(by_signal)) name = std::move(so_far);
+      if (at > crashed + kLateNote || (name && at != previous)) break;
+    }
+    previous = at;
     clean_log_line(line);
     if (at >= crashed - kTimeToPrint && !env::is_supervisor_line(line)) stack.read(line);
   }
-  return stack.name(by_signal);
+  return stack.name(by_signal).or_else([&] { return name; });
 }
 
 }  // namespace

@@ -140,18 +140,17 @@ TEST(CrashStack, AnExceptionThatTheProgramSurvivedNamesNoCrash) {
   EXPECT_EQ(place_of(log), "none");
 }
 
-TEST(CrashStack, EachCrashOfANodeHasTheTraceOfItsTime) {
+/// The names of one node's crashes, each at a given second. Its text is noted in the log `delay` later.
+auto names_in_run(const std::vector<std::pair<int, std::string>>& crashes, Duration delay) {
   const test::TemporaryDirectory run;
   const std::filesystem::path logs = std::filesystem::path(run.path()) / "nodes";
   std::filesystem::create_directories(logs);
   std::ofstream log(logs / "node-web-1.log");
   RoundLogs times(logs, {"web-1"});
   History history;
-  for (const auto& [second, text] : {std::pair(5, python(7, "    a[0]\nIndexError")),
-                                     {9, python(8, "    a[k]\nKeyError")},
-                                     {30, "giving up\n"}}) {
+  for (const auto& [second, text] : crashes) {
     log << text << std::flush;
-    times.note_sizes(seconds(second));
+    times.note_sizes(seconds(second) + delay);
     history.push_back(
         make_op(kNemesisProcess, "crash", {}, Value::Map{{"node", "n1"}, {"how", "exit code 1"}}));
     history.back().time = seconds(second);
@@ -159,10 +158,25 @@ TEST(CrashStack, EachCrashOfANodeHasTheTraceOfItsTime) {
   }
   times.count_lines();
   std::ofstream(logs.parent_path() / kLogLinesFile) << times.print_times();
-  const auto names = name_crashes(run.path(), history, {"web-1"});
+  return name_crashes(run.path(), history, {"web-1"});
+}
+
+TEST(CrashStack, EachCrashOfANodeHasTheTraceOfItsTime) {
+  const auto names = names_in_run(
+      {{5, python(7, "    a[0]\nIndexError")}, {9, python(8, "    a[k]\nKeyError")}, {30, "giving up\n"}},
+      {});
   ASSERT_EQ(names.size(), 2U);
   EXPECT_EQ(names.at("0").error, "IndexError");
   EXPECT_EQ(names.at("1").error, "KeyError");
+}
+
+TEST(CrashStack, ATraceThatIsNotedLateIsReadWhole) {
+  std::string log =
+      "java.io.IOException: closed\n\tat kv.Log.load(Log.java:9)\n\tat kv.Log.recover(Log.java:2)\n";
+  EXPECT_EQ(names_in_run({{5, log}}, {}).at("0").frames.size(), 2U);
+  EXPECT_EQ(names_in_run({{5, log}}, seconds(1)).at("0").frames.size(), 2U);
+  for (int i = 0; i < 9; ++i) log += "the next life starts\n";
+  EXPECT_EQ(names_in_run({{5, log}}, seconds(1)).at("0").frames.size(), 2U);
 }
 
 }  // namespace
