@@ -45,7 +45,7 @@ Error file_error(std::string_view verb, const std::string& file) {
 std::string read_range(const std::string& path, std::int64_t from, std::int64_t size) {
   const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   struct stat entry {};
-  if (fstat(file.get(), &entry) != 0 || from >= entry.st_size) return {};
+  if (!file.open() || fstat(file.get(), &entry) != 0 || from >= entry.st_size) return {};
   std::string bytes(static_cast<std::size_t>(std::min(size, entry.st_size - from)), '\0');
   const ssize_t got = pread(file.get(), bytes.data(), bytes.size(), from);
   bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
@@ -64,6 +64,7 @@ std::int64_t count_data(const std::string& bytes) {
 /// it has found `enough` of those.
 std::map<std::int64_t, std::int64_t> find_data(const std::string& path, std::int64_t enough = INT64_MAX) {
   const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  if (!file.open()) return {};
   std::vector<std::int64_t> offsets;
   for (off_t at = 0; (at = lseek(file.get(), at, SEEK_DATA)) >= 0; at += kDataPieceBytes)
     offsets.push_back(at);
@@ -224,7 +225,7 @@ Result<std::vector<FileCopy>> copy_files(const std::vector<std::string>& files) 
 Status put_back(const FileCopy& copy) {
   const os::Fd file(
       open(copy.file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, copy.mode));
-  if (!file.open() && errno == ENOENT) return {};
+  if (!file.open()) return errno == ENOENT ? Status() : file_error("restore", copy.file);
   const bool written =
       write(file.get(), copy.content.data(), copy.content.size()) == std::ssize(copy.content);
   if (written && fchown(file.get(), copy.owner, copy.group) == 0) return {};

@@ -30,6 +30,7 @@ using Pieces = std::map<off_t, std::string>;
 
 Pieces read_pieces(const std::string& path, std::size_t& bytes_left) {
   const os::Fd file(open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  if (!file.open()) return {};
   Pieces pieces;
   const auto step = static_cast<off_t>(kPieceBytes);
   // From the end, where a log that is too large has its latest writes.

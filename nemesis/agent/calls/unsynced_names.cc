@@ -30,6 +30,7 @@ bool link_again(const os::Fd& file, const os::Fd& folder, const std::string& nam
 bool copy_content(const os::Fd& old, const os::Fd& folder, const std::string& name) {
   const os::Fd from(open(own_path(old).c_str(), O_RDONLY | O_CLOEXEC));
   const os::Fd to(openat(folder.get(), name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+  if (!from.open() || !to.open()) return false;
   ssize_t copied = 0;
   while ((copied = sendfile(to.get(), from.get(), nullptr, INT32_MAX)) > 0) {
   }
