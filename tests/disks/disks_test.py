@@ -46,7 +46,7 @@ FOUND_BY = {"log-no-rollback": "full", "log-strict-tail": "torn", "rename-no-fol
 
 
 class Run:
-    def __init__(self, events, *flags, seconds=6, system="sets", plan="workload: set", environment=None):
+    def __init__(self, events, *flags, seconds=6, system="sets", plan="workload: set"):
         with tempfile.TemporaryDirectory() as folder:
             os.chmod(folder, 0o755)  # PostgreSQL is another user.
             pathlib.Path(folder, "plan.yaml").write_text(
@@ -56,8 +56,7 @@ class Run:
             if system:
                 flags = ("--system", HERE / system if (HERE / system).exists() else system, *flags)
             done = subprocess.run([ORDEAL, "run", "-v", "--plan", "plan.yaml", "--env", ENVIRONMENT, *flags],
-                                  cwd=folder, env={**os.environ, **(environment or {})}, text=True,
-                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+                                  cwd=folder, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
             self.code, self.said = done.returncode, done.stdout
             self.words = " ".join(self.said.split())
             history = pathlib.Path(folder, "store/latest/history.jsonl")
@@ -235,9 +234,9 @@ class Databases(Disks):
             return Run(events, "--set", "server=sqlite.py", "--set", "style=" + name[7:], seconds=seconds)
         if name.startswith("postgresql"):
             return Run(events, "--set", "fsync=" + name[11:], seconds=seconds, system="postgresql")
-        return Run(events, seconds=seconds, system="" if name == "raft" else "etcd",
-                   plan="nodes: 3\nworkload: list-append",
-                   environment={"ETCD_UNSAFE_NO_FSYNC": str(name == "etcd-off").lower()})
+        flags = ["--set", f"server={HERE / 'etcd_without_syncs'}"] if name == "etcd-off" else []
+        return Run(events, *flags, seconds=seconds, system="" if name == "raft" else "etcd",
+                   plan="nodes: 3\nworkload: list-append")
 
     def check(self, shape, losses, expected):
         runs = side_by_side(*(lambda name=name: self.lose_power(name, shape, losses) for name in expected))
