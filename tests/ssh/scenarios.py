@@ -229,10 +229,11 @@ class Case(unittest.TestCase):
         return sorted(self.store.glob(f"*/2*/{name}"))[-1].read_text()
 
     def verified(self):
-        """The faults that a probe saw, as operations of the history."""
+        """The faults that a probe saw, as operations of the history. Ordeal's own restarts are left out."""
         history = [json.loads(line) for line in self.stored("history.jsonl").splitlines()]
         return [op for op in history if op.get("process") == "nemesis" and op["type"] == "ok"
-                and (op["f"].startswith("start") or op["f"] in ("kill", "pause"))]
+                and (op["f"].startswith("start") or op["f"] in ("kill", "pause"))
+                and "restart" not in op["value"]]
 
     def start_lasting_faults(self, seconds=25):
         events = [fault.replace("LENGTH", str(seconds)) for fault in LASTING_FAULTS]
