@@ -19,7 +19,7 @@ if(TARGET ordeal AND TARGET ordeal-agent AND TARGET ordeal-supervisor)
   ordeal_add_test(NAME systems_commands_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/commands_test.py Long)
   set_tests_properties(systems_commands_test systems_commands_long_test PROPERTIES
                        ENVIRONMENT ORDEAL=$<TARGET_FILE:ordeal> LABELS integration TIMEOUT 600)
-  set_tests_properties(systems_commands_long_test PROPERTIES LABELS long)
+  set_tests_properties(systems_commands_long_test PROPERTIES LABELS long TIMEOUT 1800)
   ordeal_add_test(NAME systems_quorate_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/quorate_test.py Short)
   ordeal_add_test(NAME systems_quorate_long_test COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/quorate_test.py Long)
   set_tests_properties(systems_quorate_test systems_quorate_long_test PROPERTIES

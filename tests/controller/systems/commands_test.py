@@ -42,6 +42,7 @@ socketserver.TCPServer(("", 8080), Handler).serve_forever()
 WRITE = 'curl -fsS "$URL" -d "$MARK"'
 READ = 'curl -fsS "$URL"'
 KILL = [{"at": "1s", "for": "300ms", "fault": "kill"}]
+PAUSE = [{"at": "1s", "for": "300ms", "fault": "pause"}]
 LONG_KILL = [{"at": "500ms", "for": "1500ms", "fault": "kill"}]
 
 
@@ -201,13 +202,14 @@ class Long(Commands):
     def test_an_error_in_a_reply_is_shown_beside_the_usual_one(self):
         write = (f'case $MARK in *15) echo \'{{"error": "busy"}}\' ;; *) {WRITE}; echo stored ;; esac')
         self.run_toy(2, {"write": write, "read": READ}, '{"error": "busy"}', "the usual one is stored",
-                     events=[{"at": "1s", "for": "300ms", "fault": "pause"}])
+                     events=PAUSE)
 
-    def test_a_status_in_a_reply_is_an_error_and_a_setting_is_none(self):
-        for code, reply in [(2, '{"errcode": 3}'), (2, '{"code": 503}'), (1, '{"retry_timeout": 30}')]:
-            write = f"case $MARK in *15) echo '{reply}' ;; *) {WRITE}; echo stored ;; esac"
-            self.run_toy(code, {"write": write, "read": READ, "footprint": {"read": 1}}, reply,
-                         events=[{"at": "1s", "for": "300ms", "fault": "pause"}])
+    def test_a_new_reply_is_a_success_only_if_it_is_listed_as_acknowledged(self):
+        reply = '{"state": "queued"}'
+        write = f"case $MARK in *15) echo '{reply}' ;; *) {WRITE}; echo stored ;; esac"
+        commands = {"write": write, "read": READ, "footprint": {"read": 1}}
+        self.run_toy(2, commands, reply, events=PAUSE)
+        self.run_toy(1, {**commands, "acknowledged": ["queued"]}, reply, events=PAUSE)
 
     def test_a_write_that_cannot_fail_accuses_nobody(self):
         self.run_toy(2, {"write": f"{WRITE} | cat", "read": READ}, "while its node was dead",
@@ -238,7 +240,8 @@ class Long(Commands):
 
     def test_setup_runs_after_each_heal(self):
         commands = {"setup": f"echo >> {self.top}/setups", "write": WRITE, "read": READ}
-        self.run_toy(0, commands)
+        # After a kill, the final check would restart the node and log in again.
+        self.run_toy(0, commands, events=PAUSE)
         self.assertEqual((self.top / "setups").read_text(), "\n" * 3)
 
     def test_a_setup_that_fails_after_a_heal_keeps_the_old_login(self):
