@@ -235,7 +235,7 @@ class Dashboard(Case):
 
     def check_histogram_exactly(self) -> None:
         buckets = self.ask("query", query="last_over_time(ordeal_run_operation_seconds_bucket[1h])")["result"]
-        self.assertTrue(buckets)
+        self.assertEqual({bucket["metric"]["job"] for bucket in buckets}, {"run", "serve"})
         for bucket in buckets:
             labels = bucket["metric"]
             real = self.latencies[labels["f"], labels["outcome"]]
