@@ -145,7 +145,7 @@ class CrashTest(unittest.TestCase):
 class OptionTest(unittest.TestCase):
     def test_groups_and_exclusions(self) -> None:
         self.assertEqual(parse("none"), set())
-        self.assertEqual(len(parse("all")), 21)
+        self.assertEqual(parse("all"), {*TUNING, *HELD_OUT, *LATE})
         self.assertEqual(parse("all,-tuning,-late"), set(HELD_OUT))
         self.assertEqual(parse("late"), set(LATE))
         self.assertEqual(parse("tuning,-torn-tail"), set(TUNING) - {"torn-tail"})
