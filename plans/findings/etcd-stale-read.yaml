@@ -12,5 +12,6 @@ load: {concurrency: 9, rate: 100}
 client: {operation_timeout: 1s}
 faults:
   events:
-    - {at: 2s, for: 6s, fault: partition, shape: isolate-one, target: leader}
+    # A cut-off leader shows it too, but only if the others elect a new one before the heal.
+    - {at: 2s, for: 6s, fault: partition, shape: isolate-one, target: follower}
 expect: {recovery: 30s}
