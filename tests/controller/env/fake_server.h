@@ -37,12 +37,13 @@ class FakeNode {
     for (;;) {
       const os::Fd connection(::accept4(listener_.socket.get(), nullptr, nullptr, SOCK_CLOEXEC));
       if (!connection.open()) return;
-      const auto answer = answer_(read_request(connection));
+      const auto answer = read_request(connection).and_then(std::ref(answer_));
       if (answer) ::send(connection.get(), answer->data(), answer->size(), MSG_NOSIGNAL);
     }
   }
 
-  static std::string read_request(const os::Fd& connection) {
+  /// Nothing if the client hangs up first, as it does when it cancels a call.
+  static std::optional<std::string> read_request(const os::Fd& connection) {
     std::string text;
     for (;;) {
       const std::size_t end = text.find("\r\n\r\n");
@@ -51,7 +52,7 @@ class FakeNode {
       if (end != std::string::npos && text.size() >= end + 4 + length) return text;
       std::array<char, 4096> buffer{};
       const ssize_t n = ::read(connection.get(), buffer.data(), buffer.size());
-      if (n <= 0) return text;
+      if (n <= 0) return std::nullopt;
       text.append(buffer.data(), static_cast<std::size_t>(n));
     }
   }
