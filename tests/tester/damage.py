@@ -5,6 +5,7 @@ times of the faults.
 """
 import collections
 import dataclasses
+import itertools
 import json
 import math
 
@@ -131,9 +132,15 @@ class Notes:
         self.is_possible = IS_POSSIBLE[combination.workload]
 
     def leave_out_last_probes(self):
-        """The writes that follow the final reads show that the store serves. They are not in the history."""
-        last = max((note["at"] for note in self.notes["request"] if note["final"]), default=math.inf)
-        end = min((note["at"] for note in self.notes["request"] if note["at"] > last), default=math.inf)
+        """The writes that follow the final reads show that the store serves. They are not in the history.
+
+        Nor are the reads around Ordeal's own restarts, which follow those writes and are final too.
+        """
+        history = read_lines(self.history_file)
+        offset = self.clock_offset(history) or 0
+        healed = max((event["time"] / 1e9 + offset for event in history if event["f"] == "heal"), default=0)
+        end = max((after["at"] for before, after in itertools.pairwise(self.notes["request"])
+                   if before["final"] and not after["final"] and before["at"] > healed), default=math.inf)
         for what in "request", "data":
             self.notes[what] = [note for note in self.notes[what] if note["at"] < end]
 
