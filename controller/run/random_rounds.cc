@@ -25,8 +25,8 @@ std::vector<FaultRequest> earliest_cards(const std::vector<FaultRequest>& cards,
   std::vector<FaultRequest> restarts = cards;
   std::erase_if(restarts, [&](const FaultRequest& card) {
     const auto is_caller = [&](const auto& connection) { return connection.first == card.role; };
-    return !(card.is(FaultKind::kKill) && !card.is(FaultKind::kShutdown)) ||
-           std::ranges::none_of(seen.connections, is_caller);
+    const bool restarts_it = card.is(FaultKind::kKill) || card.is(FaultKind::kShutdown);
+    return !restarts_it || std::ranges::none_of(seen.connections, is_caller);
   });
   return restarts.empty() ? cards : restarts;
 }

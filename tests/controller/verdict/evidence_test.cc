@@ -162,6 +162,17 @@ TEST(Evidence, NoRestartOfACallerClearsWhatItHasLeaked) {
   }
 }
 
+TEST(Evidence, NoShutdownOfACallerClearsWhatItHasLeaked) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    ShopScenario scenario = draw_shop(Trait::kBacksOff, seed);
+    scenario.plan.random_faults->kinds = {"kill", "shutdown"};
+    scenario.plan.time_limit = seconds(200);
+    const auto rounds = run_shop(scenario, seed).verdict.rounds;
+    for (std::size_t round = 0; round < 4; ++round)
+      EXPECT_FALSE(rounds.at(round).name.ends_with(" db")) << seed << ": " << rounds.at(round).name;
+  }
+}
+
 TEST(Evidence, ALongOutageHasItsLongerLimitAlsoOnABusyMachine) {
   ShopScenario scenario = draw_shop(Trait::kBacksOff, 1);
   scenario.is_busy = true;
