@@ -8,7 +8,7 @@ namespace {
 
 FaultSpec cut_power(std::vector<NodeId> nodes, const FaultRequest& request, const ClusterView&, Rng& rng) {
   PowerFault fault{std::move(nodes), find_power_shape(request.shape).value_or(PowerShape::kPlain)};
-  if (fault.shape == PowerShape::kTorn) fault.seed = static_cast<std::uint32_t>(rng.next());
+  if (fault.shape != PowerShape::kPlain) fault.seed = static_cast<std::uint32_t>(rng.next());
   return fault;
 }
 

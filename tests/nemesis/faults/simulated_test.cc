@@ -36,6 +36,18 @@ TEST(Power, TakesTheTargetDown) {
   EXPECT_EQ(describe(spec), "power n2");
 }
 
+TEST(Power, DrawsWhatSurvivesAnewForEachLoss) {
+  for (const char* shape : {"torn", "strict"}) {
+    Rng rng(1);
+    const auto seed = [&] {
+      return std::get<PowerFault>(
+                 *find_fault("power")->choose({"power", shape, "leader"}, three_nodes(), rng))
+          .seed;
+    };
+    EXPECT_NE(seed(), seed()) << shape;
+  }
+}
+
 TEST(Clock, JumpsOrRunsWrong) {
   EXPECT_EQ(std::get<ClockFault>(choose({"clock", "jump-back", "one"})).wall_jump, seconds(-30));
   EXPECT_EQ(std::get<ClockFault>(choose({"clock", "freeze", "one"})).rate_ppm, -1'000'000);
