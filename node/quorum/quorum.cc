@@ -124,7 +124,9 @@ class Quorum final : public Protocol, public kv::Viewable {
   void begin(const ClientRequest& request) {
     const Result<kv::Command> command = kv::decode_command(request.command);
     const kv::Step* step = command.ok() && command->steps.size() == 1 ? &command->steps.front() : nullptr;
-    if (step == nullptr || (step->kind != kv::StepKind::kGet && step->kind != kv::StepKind::kPut))
+    // No node remembers sessions, so the retry of a write would take effect again.
+    const bool is_write = step != nullptr && step->kind == kv::StepKind::kPut && !command->session;
+    if (!is_write && (step == nullptr || step->kind != kv::StepKind::kGet))
       return out_.refusals.push_back({request.id, RefusalCode::kUnsupported, kNoNode, {}});
     Operation operation{request.id, step->key, std::nullopt, now_.monotonic + config_.request_timeout};
     operation.send_at = now_.monotonic;

@@ -52,6 +52,8 @@ Output Core::step(Now now, Rng& /*rng*/, std::span<const Input> inputs) {
 void Core::take(const ClientRequest& request) {
   const Result<kv::Command> command = kv::decode_command(request.command);
   if (!command.ok() || kv::find_fault(*command)) return refuse(request.id, RefusalCode::kUnsupported);
+  // No node remembers sessions, so the retry of a write would take effect again.
+  if (command->session && !command->read_only()) return refuse(request.id, RefusalCode::kUnsupported);
   begin({config().self, setup_.life, ++last_number_}, request.id, *command);
 }
 

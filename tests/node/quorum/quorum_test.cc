@@ -57,6 +57,15 @@ TEST(Quorum, AWriteOutranksWhatItsReadQuorumHas) {
   EXPECT_THAT(node.hear(3, answer_to(store, Kind::kStored)).forwarded_replies, SizeIs(1));
 }
 
+TEST(Quorum, RefusesAWriteWhoseRetryMustCountOnce) {
+  const auto in_session = [](kv::StepKind kind) {
+    return first_of_three(2, 2).ask(
+        kv::encode(kv::Command{.session = {{7, 1}}, .steps = {{kind, "x", "", {}}}}));
+  };
+  EXPECT_EQ(in_session(kv::StepKind::kPut).refusals.at(0).code, RefusalCode::kUnsupported);
+  EXPECT_THAT(in_session(kv::StepKind::kGet).refusals, IsEmpty());
+}
+
 TEST(Quorum, AReadOfOneRepairsUntilItKnowsThatTheValueIsSettled) {
   LoneCore node = first_of_three(1, 3);
   const Copy copy{{7, NodeId(3), 1}, "a"};

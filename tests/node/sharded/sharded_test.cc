@@ -68,6 +68,14 @@ TEST(TwoPhase, AnOlderWriterWaitsAndNoYoungerReaderOvertakesIt) {
   EXPECT_THAT(said(home.hear(2, about(Kind::kAbort, 5))), ElementsAre("yes 4"));
 }
 
+TEST(TwoPhase, RefusesAWriteWhoseRetryMustCountOnce) {
+  const auto in_session = [](const kv::Step& step) {
+    return with_keys_on(2).ask(kv::encode(kv::Command{.session = {{7, 1}}, .steps = {step}}));
+  };
+  EXPECT_EQ(in_session(kCredit).refusals.at(0).code, RefusalCode::kUnsupported);
+  EXPECT_THAT(in_session(kRead).refusals, IsEmpty());
+}
+
 TEST(TwoPhase, NoTransactionWaitsForAnOlderOne) {
   LoneCore home = with_keys_on(1);
   home.hear(2, about(Kind::kPrepare, 5, command({kRead})));
