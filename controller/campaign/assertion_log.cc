@@ -1,5 +1,6 @@
 #include "controller/campaign/assertion_log.h"
 
+#include "controller/systems/external/log_checker.h"
 #include "node/supervisor/assertion.h"
 
 #include <fmt/format.h>
@@ -17,15 +18,12 @@ constexpr std::size_t kBreachesMax = 1000;
 }  // namespace
 
 void AssertionLog::follow(Duration now) {
-  constexpr std::string_view kOfNode = "node-";
   std::error_code ignored;  // Ignored: what is gone has no lines.
   for (const auto& entry : std::filesystem::directory_iterator(logs_, ignored)) {
-    const std::string name = entry.path().stem();
     if (entry.is_directory(ignored)) {
-      read_file(entry.path() / supervisor::kAssertionsFile, name, now);
-    } else if (name.starts_with(kOfNode)) {
-      const std::string node = name.substr(kOfNode.size());
-      read_file(entry.path(), parse_node_name("n" + node) == kNoNode ? node : "n" + node, now);
+      read_file(entry.path() / supervisor::kAssertionsFile, entry.path().stem(), now);
+    } else if (const std::string node = env::node_of_log(entry.path()); !node.empty()) {
+      read_file(entry.path(), node, now);
     }
   }
 }

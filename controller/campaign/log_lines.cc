@@ -193,7 +193,7 @@ std::map<std::filesystem::path, NodeId> node_logs(const std::filesystem::path& l
     std::error_code ignored;
     if (file.parent_path() == logs && std::filesystem::is_directory(logs / node, ignored)) continue;
     // The log of a replica has its name in the place of the number.
-    const auto named = std::ranges::find(node_names, node.substr(1));
+    const auto named = std::ranges::find(node_names, node);
     const NodeId id = named == node_names.end()
                           ? parse_node_name(node)
                           : NodeId(static_cast<std::uint32_t>(named - node_names.begin() + 1));

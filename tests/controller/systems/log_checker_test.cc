@@ -23,6 +23,22 @@ TEST(ForbiddenLines, AreSoughtInSubfoldersAndAnUnreadableLogIsNotClean) {
   std::filesystem::remove_all(logs);
 }
 
+TEST(ForbiddenLines, OfAPodAreExcusedDuringItsDiskFault) {
+  const auto logs = std::filesystem::path(testing::TempDir()) / ("pods-" + std::to_string(::getpid()));
+  std::filesystem::create_directories(logs);
+  std::ofstream(logs / "node-n1.log") << "ready\n";
+  const auto marker =
+      make_log_marker({"^panic"}, logs, [](NodeId) { return std::set<std::filesystem::path>(); });
+  marker(make_op(kNemesisProcess, "start-disk", {},
+                 Value::Map{{"fault", 1}, {"shape", "full"}, {"nodes", Value::List{"n1"}}}));
+  const auto verdict = [&] { return make_log_checker({"^panic"}, logs)->check({}, {}).verdict; };
+  std::ofstream(logs / "node-n1.log", std::ios::app) << "panic: no space\n";
+  EXPECT_EQ(verdict(), Verdict::kValid);
+  std::ofstream(logs / "node-n2.log") << "panic: no space\n";
+  EXPECT_EQ(verdict(), Verdict::kInvalid);
+  std::filesystem::remove_all(logs);
+}
+
 /// Tells a marker what happens to n1, whose own log is copied only after the run.
 class LogExcuse : public testing::Test {
  protected:
