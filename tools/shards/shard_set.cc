@@ -2,6 +2,7 @@
 
 #include "checkers/formats/json_text.h"
 #include "os/files.h"
+#include "os/private_folder.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -81,12 +82,30 @@ void add_shard_gaps(ShardSet& set) {
                                  missing > named.size() ? " and more" : ""));
 }
 
+Status copy_private_folder(const std::filesystem::path& from, const std::filesystem::path& to) {
+  for (const std::filesystem::path& exact : os::list_folder(from / os::kPrivateFolder)) {
+    const Result<std::filesystem::path> copy = os::make_private_path(to / exact.filename());
+    if (!copy.ok()) return copy.error();
+    using enum std::filesystem::copy_options;
+    std::error_code error;
+    std::filesystem::copy(exact, *copy, recursive | copy_symlinks, error);
+    if (error) return os::path_error("copy to", *copy, error.value());
+  }
+  return {};
+}
+
 Status copy_run_files(const std::filesystem::path& from, const std::filesystem::path& draft) {
   std::error_code error;
+  std::set<std::filesystem::path> folders;
   for (const report::RunFile& file : report::list_files(from)) {
+    folders.insert(std::filesystem::path(file.path).parent_path());
     std::filesystem::create_directories((draft / file.path).parent_path(), error);
     if (!error) std::filesystem::copy_file(from / file.path, draft / file.path, error);
     if (error) return os::path_error("copy to", draft / file.path, error.value());
+  }
+  // A repeat needs the exact forms, and --parallel deletes the shards' stores.
+  for (const std::filesystem::path& folder : folders) {
+    if (Status copied = copy_private_folder(from / folder, draft / folder); !copied.ok()) return copied;
   }
   return {};
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "tests/support/program.h"
+#include "tools/shards/shard_set.h"
 
 namespace ordeal::shards {
 namespace {
@@ -79,6 +80,24 @@ TEST(ShardCompleteness, NeedsAFinishedRecordAndItsWholeLog) {
   EXPECT_FALSE(shard_is_complete(store.path(), {1, 3}));
   std::ofstream(store.path() + "/shards/2-of-3.jsonl") << "\"b line\"\n";
   EXPECT_FALSE(shard_is_complete(store.path(), shard));
+}
+
+TEST(ImportRun, KeepsTheExactFormsPrivate) {
+  namespace fs = std::filesystem;
+  const test::TemporaryDirectory shard;
+  const test::TemporaryDirectory merged;
+  const std::string id = "toy/20270101T000000Z";
+  const std::vector<std::string> exact = {".private/system/system.yaml", "shrunk/.private/plan.yaml"};
+  for (const std::string& name :
+       {exact[0], exact[1], std::string("run.json"), std::string("shrunk/plan.yaml")}) {
+    const fs::path file = fs::path(shard.path()) / id / name;
+    fs::create_directories(file.parent_path());
+    std::ofstream(file) << "{}";
+  }
+  ASSERT_TRUE(import_run(shard.path(), id, merged.path()).ok());
+  const fs::path run = fs::path(merged.path()) / id;
+  for (const std::string& name : exact) EXPECT_TRUE(fs::exists(run / name)) << name;
+  EXPECT_EQ(fs::status(run / ".private").permissions(), fs::perms::owner_all);
 }
 
 }  // namespace
