@@ -144,6 +144,8 @@ class Client:
     def advice_on_set_up(self, op: Op, error: Exception) -> Op:
         place = f"{op['nodes'][op['node']]}:{self.port}"
         text = self.outcome_of(error)["error"].rstrip(".")
+        if text.startswith("not_leader"):
+            return {}  # That word sends the set-up to the next node.
         cause = error if isinstance(error, ServerError) else error.__cause__
         if not isinstance(cause, ServerError) or not cause.is_among(self.LOGIN_ERRORS):
             self.login_refused_since = None

@@ -19,4 +19,3 @@ plan:
   load: {concurrency: 8, rate: 30}
   client: {operation_timeout: 3s}
   expect: {recovery: 150s}  # The lock of an object outlives a lost unlock for a minute or more.
-  faults: {random: {}}

@@ -75,5 +75,4 @@ ready_check: true
 workloads: {register: linearizable, list-append: serializable, queries: serializable}
 search: {options: {wal_segment: [1], checkpoint_timeout: [30s]}}
 plan:
-  faults: {random: {}}
   expect: {recovery: 45s}                          # after a kill, Patroni takes about 15 s to bring the primary back

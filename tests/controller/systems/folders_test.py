@@ -307,6 +307,21 @@ class Starting(FolderTest):
         process.send_signal(signal.SIGINT)
         self.finish(process, 2, "interrupted while setting up toy")
 
+    def test_a_setup_moves_on_from_a_standby(self):
+        self.describe('''def change(op, answer):
+    if op["f"] != "setup":
+        return answer
+    return {"type": "fail", "error": "not_leader: read-only"} if op["node"] == "n1" else {"type": "ok"}''',
+                      nodes=2, start_timeout="10s")
+        self.finish(self.start_run(), 0)
+
+    def test_a_plan_of_the_system_has_faults_unless_it_says_otherwise(self):
+        for faults, has_rounds in ({}, True), ({"faults": {}}, False):
+            self.write("client.py", CLIENT % "")
+            self.write("system.yaml", json.dumps({**SYSTEM, "plan": {"load": {"rate": 20}, **faults}}))
+            process = self.start("run", "--system", "toy", "--dry-run", "--only", "kill*")
+            self.finish(process, 0 if has_rounds else 254, "" if has_rounds else "has no rounds")
+
     def test_the_system_sets_the_time_for_its_setup_and_its_first_answer(self):
         self.describe(self.REFUSED, start_timeout="2s")
         self.finish(self.start_run(), 255, "could not be set up within 2")
