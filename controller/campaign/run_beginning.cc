@@ -79,7 +79,7 @@ report::RunInfo describe_run(const CampaignOptions& options, const std::filesyst
   // So that the rounds have their names while the run goes on. Its end adds what it has seen.
   info.components = components_of(options.plan, {roles_in_use(options.plan), {}, {}, {}, {}});
   info.versions = report::build_versions();
-  if (options.attach.empty() && options.place->runs_local_programs && !options.place->is_guest) {
+  if (runs_local_programs(options) && !options.place->is_guest) {
     const std::string version = options.system->version(options.plan);
     if (!version.empty()) info.versions[info.protocol] = version;
   }
