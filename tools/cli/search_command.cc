@@ -112,8 +112,9 @@ int search_in_pods(const SearchFlags& flags, const search::Setting& setting) {
               record.ok())
             static_cast<void>(ledger.import({*std::move(record)}, nullptr).ok());
         };
-        work.pod.orders.command = given_flags(*flags.parallel.command,
-                                              {"--system", "--env", "--store", "--for", "--json", "--junit"});
+        work.pod.orders.command =
+            given_flags(*flags.parallel.command,
+                        {"--system", "--env", "--store", "--for", "--json", "--junit", "--summary"});
         return shards::add_search(work, setting.runs);
       });
   if (code != kExitValid && ledger.summary().runs == runs_before) return code;
