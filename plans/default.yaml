@@ -1,5 +1,5 @@
-# Random partitions, kills and pauses for one minute. This is the plan of a plain `ordeal run`. The faults target
-# the leader more often than other nodes. docs/formats/plan.md explains each setting.
+# Random partitions, kills and pauses for one minute. A plain `ordeal run` has this plan, and adds deletes.
+# The faults target the leader more often than other nodes. docs/formats/plan.md explains each setting.
 version: 1
 name: default
 protocol: raft

@@ -1,5 +1,4 @@
 # A shrunk plan that reproduces R19, also on real nodes.
-# A shrunk plan that reproduces R19, also on real nodes.
 # fails with seed 8916: history linearizable: key "r6": p3 read -> "1-5" (invoked at 2.119192s, ok at 2.120045s) cannot come next: it returned "1-5", but the register holds nil from the beginning; only a failed operation ever wrote "1-5"
 # shrunk to: 2 nodes, 1 fault, 2 operations
 version: 1

@@ -1,5 +1,4 @@
 # A shrunk plan that reproduces R20, also on real nodes.
-# A shrunk plan that reproduces R20, also on real nodes.
 # fails with seed 6901: history linearizable: key "r2": p3 read -> nil (invoked at 1.818790s, ok at 1.819596s) cannot come next: it returned nil, but the register holds "19-5" from before these operations; no operation ever wrote nil
 # shrunk to: 3 nodes, 1 fault, 3 operations
 version: 1

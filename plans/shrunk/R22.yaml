@@ -1,5 +1,4 @@
 # A shrunk plan that reproduces R22, also on real nodes.
-# A shrunk plan that reproduces R22, also on real nodes.
 # fails with seed 2999: history linearizable: key "r7": p3 read -> nil (invoked at 1.722157s, ok at 1.723132s) cannot come next: it returned nil, but the register holds "0-4" since p0 write "0-4" (invoked at 1.464783s, ok at 1.466775s); no operation ever wrote nil
 # shrunk to: 4 nodes, 1 fault, 1 operation
 version: 1

@@ -1,5 +1,4 @@
 # A shrunk plan that reproduces R5, also on real nodes.
-# A shrunk plan that reproduces R5, also on real nodes.
 # fails with seed 1911: history linearizable: key "r6": p0 read -> nil (invoked at 1.960373s, ok at 1.961002s) cannot come next: it returned nil, but the register holds "34-1" from before these operations; no operation ever wrote nil
 # shrunk to: 3 nodes, 1 fault, 3 operations
 version: 1

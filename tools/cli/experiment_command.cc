@@ -41,19 +41,16 @@ void add_store_flag(CLI::App& command, ExperimentOptions& options) {
 }
 
 void add_running_flags(CLI::App& command, ExperimentOptions& options) {
-  std::vector<std::string> environments = {experiments::kSimulator};
-  for (const env::Place& place : env::places()) {
-    if (!place.is_guest) environments.emplace_back(place.name);
-  }
+  const std::vector<std::string> environments = {experiments::kSimulator, "local", "docker", "k8s"};
   add_value(command, "--env", "ENV", options.command.environment,
-            "Use only this environment: sim, or one that `ordeal run --env` accepts. Default: sim and "
+            "Use only this environment: sim, local, docker or k8s. Default: sim and "
             "then local, unless the file excludes one")
       ->check(one_of(environments));
   CLI::Option* dry = command.add_flag(
       "--dry-run", options.dry_run,
       "Check every plan, and list the runs with an estimate of their time, without running them");
   add_number(command, "--runs", {kMedianSamplesMin, experiments::kSimulatedRunsMax}, options.command.runs,
-             "Run each plan at most N times. The report says that runs are missing");
+             "Run each plan at most N times, and decide from those runs");
   CLI::Option* shard = add_shard_option(
       command, options.shard,
       "Start only the runs whose seed is I modulo N. Afterwards, combine the stores with `ordeal merge`",

@@ -147,24 +147,24 @@ std::vector<CLI::Option*> add_pod_options(CLI::App& command, env::k8s::PodSettin
         ->check(problem_of)
         ->group("Kubernetes");
   };
-  return {
-      add("--requests", "LIST", settings.requests, k8s::check_resource,
-          "Request these resources for each container that Ordeal creates. Default: cpu=100m,memory=64Mi.")
-          ->delimiter(','),
-      add("--limits", "LIST", settings.limits, k8s::check_resource,
-          "Limit each container that Ordeal creates, as in cpu=1,memory=1Gi. Default: no limits.")
-          ->delimiter(','),
-      add("--toleration", "TAINT", settings.tolerations, k8s::check_toleration,
-          "Let Ordeal's pods tolerate a taint, written as KEY[=VALUE][:EFFECT]. May be repeated."),
-      add("--node-selector", "LIST", settings.node_selector, k8s::check_node_label,
-          "Run Ordeal's pods only on machines with these labels, as in pool=tests.")
-          ->delimiter(','),
-      add("--pull-secret", "NAME", settings.pull_secrets, k8s::check_object_name,
-          "Pull the images of Ordeal's pods with this Secret. May be repeated."),
-      add("--pod-label", "KEY=VALUE", settings.labels, k8s::check_pod_label,
-          "Add a label to Ordeal's pods. May be repeated."),
-      add("--pod-annotation", "KEY=VALUE", settings.annotations, k8s::check_annotation,
-          "Add an annotation to Ordeal's pods. May be repeated.")};
+  return {add("--requests", "LIST", settings.requests, k8s::check_resource,
+              "Request these resources for each container that Ordeal creates. Default: "
+              "cpu=100m,memory=64Mi, and more for the pods of --parallel.")
+              ->delimiter(','),
+          add("--limits", "LIST", settings.limits, k8s::check_resource,
+              "Limit each container that Ordeal creates, as in cpu=1,memory=1Gi. Default: no limits.")
+              ->delimiter(','),
+          add("--toleration", "TAINT", settings.tolerations, k8s::check_toleration,
+              "Let Ordeal's pods tolerate a taint, written as KEY[=VALUE][:EFFECT]. May be repeated."),
+          add("--node-selector", "LIST", settings.node_selector, k8s::check_node_label,
+              "Run Ordeal's pods only on machines with these labels, as in pool=tests.")
+              ->delimiter(','),
+          add("--pull-secret", "NAME", settings.pull_secrets, k8s::check_object_name,
+              "Pull the images of Ordeal's pods with this Secret. May be repeated."),
+          add("--pod-label", "KEY=VALUE", settings.labels, k8s::check_pod_label,
+              "Add a label to Ordeal's pods. May be repeated."),
+          add("--pod-annotation", "KEY=VALUE", settings.annotations, k8s::check_annotation,
+              "Add an annotation to Ordeal's pods. May be repeated.")};
 }
 
 void add_secret_option(CLI::App& command, env::PlaceSettings& all) {

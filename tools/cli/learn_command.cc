@@ -29,7 +29,7 @@ CLI::App* add_learn_action(CLI::App& command, LearnCommandOptions& options, cons
   CLI::App* action = command.add_subcommand(name, text);
   action->callback([&options, name] { options.action = name; });
   add_text(*action, "--lessons", "FOLDER", options.lessons,
-           "Use the lessons in this folder. Default: the included lessons.");
+           "Use the lessons in this folder. Default: your course's, or the included lessons.");
   return action;
 }
 
@@ -78,13 +78,14 @@ void add_grade_action(CLI::App& command, LearnCommandOptions& options) {
       ->check(one_of(learn::grade_formats()));
   add_text(*grade, "--output", "FILE", options.output,
            "Write the grades to this file. Default: standard output.");
-  add_text(*grade, "--only", "LESSONS", options.only,
-           "Grade only these lessons, such as 1-3,7. Default: all, except labs that nobody has started.")
+  add_text(
+      *grade, "--only", "LESSONS", options.only,
+      "Grade only these lessons, such as 1-3,7. Default: all, except optional ones that nobody has started.")
       ->delimiter(',')
       ->allow_extra_args(false);
   add_salt_option(*grade, options);
   grade->add_flag("--require-virtual-time", options.needs_virtual_time,
-                  "Fail a lab's program that runs only in real time. Default: skip its search.");
+                  "Fail a lab's program that runs only in real time. Default: test it in a few short runs.");
   add_number(*grade, "--jobs", {1, 256}, options.jobs, "Grade N students at once. Default: 1.");
   add_text(*grade, "--name", "NAME", options.name,
            "Grade a single submission under this name. Default: the name in its student.yaml.");
@@ -291,11 +292,11 @@ void add_learn_options(CLI::App& command, LearnCommandOptions& options) {
   command.require_subcommand(0, 1);
   command.footer(
       "Without a subcommand, `ordeal learn` lists the lessons and your progress.\n"
-      "Exit codes: 0 done, 1 a step is unfinished or a test fails, 2 a step cannot run here, 254 bad "
-      "arguments.");
+      "Exit codes: 0 done, 1 a step is unfinished or a test fails, 2 a step cannot run here or is "
+      "inconclusive, 254 bad arguments. `ordeal learn grade` exits with 0 whatever the scores.");
   add_course_option(command, options);
   add_text(command, "--lessons", "FOLDER", options.lessons,
-           "Use the lessons in this folder. Default: the included lessons.");
+           "Use the lessons in this folder. Default: your course's, or the included lessons.");
   CLI::App* start = add_student_action(command, options, "start",
                                        "Show a lesson and copy its files. Never overwrites your work.",
                                        "the first that you have not passed.");

@@ -228,7 +228,7 @@ struct Flag {
 };
 
 constexpr std::array<Flag, 28> kFlags = {{
-    {"--bin", "FILE", "Run this program as each node (required)"},
+    {"--bin", "FILE", "Run this program as each node. Required without --plan"},
     {"-w,--workload", "NAME",
      "Run broadcast, echo, g-counter, g-set, kafka, lin-kv (default), pn-counter, txn-list-append, "
      "txn-rw-register or unique-ids"},

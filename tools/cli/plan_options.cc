@@ -46,8 +46,8 @@ void add_plan_options(CLI::App& command, PlanOptions& options) {
   add_number(command, "--seed", {0}, options.seed,
              "Seed all random choices. Default: a random seed, which is printed.");
   add_value(command, "--workload", "NAME", options.workload,
-            "Run this workload. See `ordeal list workloads`. Default: register, or the protocol's own "
-            "workload.");
+            "Run this workload. See `ordeal list workloads`. Default: register, or that of the protocol or "
+            "the system.");
   add_value(command, "--model", "NAME", options.model,
             "Check the run with this model. See `ordeal list models`. Default: the one that the system or "
             "the workload names.");

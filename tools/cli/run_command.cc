@@ -412,8 +412,9 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
   add_kubernetes_options(command, options.places);
   add_secret_option(command, options.places);
   add_ssh_options(command, options.places);
-  command.footer("A plan's settings replace the defaults above. See docs/formats/plan.md.\n" +
-                 command.get_footer());
+  command.footer(
+      "A protocol, a system or a plan can replace the defaults above. See docs/formats/plan.md.\n" +
+      command.get_footer());
 }
 
 /// Returns the exit code that outranks those of the other runs.

@@ -161,7 +161,7 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_value(command, "--seeds", "FIRST..LAST", options.seeds,
             "Run these seeds until one fails, such as 1..1000.");
   add_number(command, "--jobs", {0, kJobsMax}, options.jobs,
-             "Run N seeds at once. Default: 0, which means one per core.");
+             "Run N seeds at once. Default: 0, which means one per core. With --parallel, the default is 1.");
   command
       .add_option("--budget", options.budget_seconds,
                   "End the search after this time. With --campaigns, it counts CPU time per search. Default: "

@@ -62,7 +62,7 @@ std::string problem_of_engine(const Engine& engine, const boost::json::value& ve
   if (os::text_at(info, "/OperatingSystem").starts_with("Docker Desktop") ||
       os::text_at(version, "/Platform/Name").starts_with("Docker Desktop"))
     return "is Docker Desktop. Its containers run in a virtual machine, where Ordeal cannot reach them. Run "
-           "Ordeal in a container too, as docs/guides/your-application.md shows";
+           "Ordeal in a container too, as docs/guides/docker.md shows";
   utsname ours{};
   const std::string kernel = os::text_at(info, "/KernelVersion");
   if (::uname(&ours) == 0 && !kernel.empty() && kernel != ours.release)
