@@ -132,6 +132,7 @@ void add_if_missing(AnomalyRow row, std::vector<AnomalyRow>& rows) {
 
 void tabulate_anomalies(const IsolationFinding& found, const AnomalyNames& names, Finding& finding) {
   std::vector<AnomalyRow> rows;
+  rows.reserve(found.counts.size());
   for (const AnomalyCount& counted : found.counts) rows.push_back(row_of(counted, names));
   for (const TransactionAnomaly& anomaly : found.anomalies) {
     // The counts of these levels are complete.
