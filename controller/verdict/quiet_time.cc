@@ -20,6 +20,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 
 namespace ordeal::verdict {
@@ -55,6 +56,21 @@ struct Excess {
   ServedCount count;
   Duration length;
   std::string error = {};
+};
+
+/// The kinds of request at one node whose errors are each too few to tell from chance, but may not be
+/// together.
+struct UnclearKinds {
+  ServedCount before;
+  ServedCount after;
+  Excess worst;
+
+  void add(const Excess& excess, std::int64_t baseline_requests) {
+    before.served += baseline_requests;
+    after.served += excess.count.served;
+    after.refused += excess.count.refused;
+    if (excess.count.refused > worst.count.refused) worst = excess;
+  }
 };
 
 double refused_share(const ServedCount& count) {
@@ -168,12 +184,23 @@ void add_errors(const RoundFacts& facts, const std::vector<QuietTime>& times, st
         errors.insert(error_pattern(*answer.error));
     }
   }
+  std::map<std::pair<NodeId, Duration>, UnclearKinds> unclear;
   for (const auto& [service, its] : answers) {
     const auto& [requests, errors] = baseline[service.first];
     for (const QuietTime& time : times) {
       const std::optional<Excess> excess = errors_within(facts, service, its, time, errors);
-      if (excess && refuses_clearly_more({requests, 0}, excess->count)) all.push_back(*excess);
+      if (!excess) continue;
+      if (refuses_clearly_more({requests, 0}, excess->count)) {
+        all.push_back(*excess);
+      } else {
+        unclear[{service.second, time.healed}].add(*excess, requests);
+      }
     }
+  }
+  for (const UnclearKinds& kinds : unclear | std::views::values) {
+    // A clear kind has asked for the control already, and an unclear one could only make the run vacuous.
+    const bool is_told = std::ranges::contains(all, kinds.worst.node, &Excess::node);
+    if (!is_told && refuses_clearly_more(kinds.before, kinds.after)) all.push_back(kinds.worst);
   }
 }
 

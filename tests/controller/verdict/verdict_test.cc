@@ -108,6 +108,13 @@ TEST(Verdict, IsNeverWrongForAModelStoreAndIsMostlyDecided) {
   EXPECT_GE(invalid * 10, broken * 9);
 }
 
+TEST(Verdict, FindsErrorsThatAreClearOnlyForAllKindsOfRequestTogether) {
+  constexpr std::uint64_t kSeed = 39057;
+  const Scenario scenario = draw_scenario(kSeed);
+  ASSERT_EQ(scenario.bug, Bug::kServesMost);
+  EXPECT_EQ(run_virtually(scenario, kSeed).result.verdict.verdict, RunVerdict::kInvalid);
+}
+
 TEST(Verdict, AControlWaitsUntilACacheShowsThatARestartLosesData) {
   constexpr std::uint64_t kSeed = 7176;
   const Scenario scenario = draw_scenario(kSeed);
