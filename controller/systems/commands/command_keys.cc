@@ -187,8 +187,7 @@ bool has_load(const YamlNode& commands) {
 
 void add_command_defaults(YamlNode& root) {
   if (!has_load(root.at("commands"))) return;
-  if (root.find("entry") == nullptr && root.find("plan") == nullptr)
-    fill_in_defaults(root, load_yaml(kCommandFaults, "").value());
+  if (root.find("entry") == nullptr) fill_in_defaults(root, load_yaml(kCommandFaults, "").value());
   fill_in_defaults(root, load_yaml(kCommandLoad, "").value());
 }
 

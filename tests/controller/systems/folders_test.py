@@ -217,6 +217,11 @@ print(json.dumps({{"verdict": "valid" if right else "invalid", "unchecked": [don
 
 
 class Variables(FolderTest):
+    def test_other_users_cannot_read_a_found_credential_during_the_run(self):
+        self.describe('assert os.stat("..").st_mode & 0o077 == 0')
+        self.write(".env", f"DB_PASSWORD={PASSWORD}\n")
+        self.finish(self.start_run(), 0)
+
     def run_printers(self, code=0, *phrases, **keys):
         """Returns the variables that the node and the client program have."""
         self.environment |= {"JOB_WORD": "quince", "TOY_MODE": "fast", "TOY_HOME": "/opt/toy", "TZ": "UTC"}
@@ -321,6 +326,13 @@ class Starting(FolderTest):
             self.write("system.yaml", json.dumps({**SYSTEM, "plan": {"load": {"rate": 20}, **faults}}))
             process = self.start("run", "--system", "toy", "--dry-run", "--only", "kill*")
             self.finish(process, 0 if has_rounds else 254, "" if has_rounds else "has no rounds")
+
+    def test_a_plan_of_commands_keeps_their_faults(self):
+        system = {"version": 1, "name": "toy", "node": SYSTEM["node"], "plan": {"load": {"rate": 5}},
+                  "commands": {"write": 'echo "$MARK" >> marks', "read": "cat marks"}}
+        self.write("system.yaml", json.dumps(system))
+        output = self.finish(self.start("run", "--system", "toy", "--dry-run", "--only", "?"), 254, "kill one")
+        self.assertNotIn("leader", output)
 
     def test_the_system_sets_the_time_for_its_setup_and_its_first_answer(self):
         self.describe(self.REFUSED, start_timeout="2s")
