@@ -4,7 +4,7 @@ from typing import Any, Optional
 import pymysql  # type: ignore[import]
 
 from . import sql
-from .base import Op, Refused, ServerError, seconds_of
+from .base import Op, ServerError, seconds_of
 
 UPSERT = "insert into {0} values (%s, %s) on duplicate key update v = {1}"
 
@@ -68,5 +68,6 @@ class Client(sql.Client):
             try:
                 self.log_in(op, op["nodes"][op["node"]], None, create).close()
             except pymysql.Error as error:
-                raise Refused(str(error)) from self.translated(error)
+                problem = self.translated(error)
+                raise self.refusal(problem) from problem
         super().on_setup(op)

@@ -89,8 +89,11 @@ class Client(base.Client):
             problem = self.translated(error)
             if is_committing or isinstance(problem, Refused):
                 raise problem
-            is_replica = isinstance(problem, ServerError) and problem.is_among(self.READ_ONLY_ERRORS)
-            raise Refused("not_leader: " * is_replica + str(problem)) from problem
+            raise self.refusal(problem) from problem
+
+    def refusal(self, problem: Exception) -> Refused:
+        is_replica = isinstance(problem, ServerError) and problem.is_among(self.READ_ONLY_ERRORS)
+        return Refused("not_leader: " * is_replica + str(problem))
 
     def roll_back(self, place: object) -> None:
         """A lock wait timeout undoes only its statement, so the rest must not reach a later COMMIT."""

@@ -165,6 +165,14 @@ class Mariadb(unittest.TestCase):
             for module, expected in ("mariadb/one_server.py", "fail"), ("galera/wsrep.py", "ok"):
                 self.assertEqual(outcome(module, ["like=mysql"], "setup", None, nodes=two), expected)
 
+    def test_a_standby_sends_the_setup_to_the_next_node(self):
+        driver = mock.MagicMock(Error=DriverError)
+        driver.connect.side_effect = DriverError(1290, "the server is running with --read-only")
+        with mock.patch.dict(sys.modules, {"pymysql": driver}):
+            for database in [], ["database=shop"]:
+                answer = answer_of("", ["like=mysql", *database], "setup", None)
+                self.assertRegex(answer["error"], "^not_leader")
+
     def test_a_lock_wait_timeout_rolls_back_the_whole_transaction(self):
         self.assertEqual(self.ask(statement_error=DriverError(1205, "")), "fail")
         self.connection.rollback.assert_called_once()
