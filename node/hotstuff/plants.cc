@@ -6,7 +6,7 @@ namespace ordeal::hotstuff {
 
 std::span<const Plant> plants() {
   static constexpr std::array<Plant, 3> kPlants = {{
-      {"H1", "hotstuff", "a quorum is 2f, one vote too few", "a twin, or a partition into halves",
+      {"H1", "hotstuff", "a quorum has one vote too few", "a twin, or a partition into halves",
        "one-prepared, lock, agreement", "Twins (Bano and others, 2021)"},
       {"H2", "hotstuff", "a replica votes for a second proposal of its view", "a twin that leads", "one-vote",
        "Twins (Bano and others, 2021)"},

@@ -1,4 +1,4 @@
-# Reproduces H1: a quorum is 2f, one vote too few.
+# Reproduces H1: a quorum has one vote too few.
 #
 # The links between n1, n2 and n3, n4 are cut. With the bug, each half is a quorum, and decides its own blocks.
 version: 1

@@ -6,7 +6,7 @@ namespace ordeal::host {
 namespace {
 
 constexpr std::array<Plant, 4> kPlants = {{
-    {"S1", "storage", "a failed sync is logged and retried, and the retry counts as a success",
+    {"S1", "storage", "a failed sync is retried, and the retry counts as a success",
      "an I/O error on one sync, then a power loss (kill -9 is not enough)", "lost acknowledged writes",
      "PostgreSQL before 11.2 (fsyncgate)"},
     {"S2", "storage", "recovery truncates the log at the first damaged record, even in the middle of the log",
