@@ -98,7 +98,9 @@ class TimeSlices {
 };
 
 [[noreturn]] void be_controller(const Mail& order, int init, ChildChannel& channel) {
-  ::dup2(::open(kControllerLog, O_WRONLY | O_CREAT | O_CLOEXEC, 0644), STDERR_FILENO);
+  const int log = ::open(kControllerLog, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+  ORDEAL_CHECK(log >= 0);
+  ::dup2(log, STDERR_FILENO);
   const auto ask = [init](std::int64_t word) {
     ORDEAL_CHECK(::write(init, &word, sizeof word) == sizeof word);
     while (::read(init, &word, sizeof word) != sizeof word) ORDEAL_CHECK(errno == EINTR);
@@ -125,10 +127,12 @@ class Init {
     const os::Fd memory(::open("/dev/mem", O_RDWR | O_CLOEXEC));
     mailbox_ = static_cast<char*>(::mmap(nullptr, env::vm::kMailboxBytes, PROT_READ | PROT_WRITE, MAP_SHARED,
                                          memory.get(), env::vm::kMailboxAddress));
-    // NOLINTNEXTLINE(performance-no-int-to-ptr): the host knows the address
+    // The host knows this address, and saves the guest when it executes the code that is put there.
+    // NOLINTBEGIN(performance-no-int-to-ptr,clang-analyzer-security.MmapWriteExec)
     save_points_ = static_cast<char*>(::mmap(reinterpret_cast<void*>(env::vm::kSavePoint), 2,
                                              PROT_READ | PROT_WRITE | PROT_EXEC,
                                              MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0));
+    // NOLINTEND(performance-no-int-to-ptr,clang-analyzer-security.MmapWriteExec)
     if (mailbox_ == MAP_FAILED || save_points_ == MAP_FAILED) return os::path_error("map", "/dev/mem", errno);
     std::memset(save_points_, 0xc3, 2);  // ret
     seed_kernel(Rng(0));

@@ -398,6 +398,7 @@ Value::Map PlannedChange::measured() const {
     return std::ranges::all_of(workloads_, [&](const auto& each) { return each.second.*trait; });
   };
   std::vector<std::string> names;
+  names.reserve(workloads_.size());
   for (const auto& entry : workloads_) names.push_back(entry.first.name);
   const auto must_lose_none = [this](const auto& each) { return is_lossless(each.second); };
   const auto is_single = [](const auto& each) { return each.second.replicas == 1; };

@@ -85,6 +85,7 @@ std::string load_pod_manifest(const std::string& run, const Settings& settings,
 os::Fd connect_to_load(const std::string& address) {
   sockaddr_in pod{.sin_family = AF_INET, .sin_port = htons(kAgentPort), .sin_addr = {}, .sin_zero = {}};
   os::Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!socket.open()) return socket;
   const timeval limit{2, 0};
   ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
   if (::inet_pton(AF_INET, address.c_str(), &pod.sin_addr) != 1 ||

@@ -58,8 +58,9 @@ std::optional<double> amount_of(std::string_view quantity) {
                                                                            {"Ti", 0x1p40}}};
   const std::size_t digits = std::min(quantity.find_first_not_of("0123456789."), quantity.size());
   double number = 0;
-  const auto [end, error] = std::from_chars(quantity.data(), quantity.data() + digits, number);
-  if (error != std::errc() || end != quantity.data() + digits) return std::nullopt;
+  const std::string_view text = quantity.substr(0, digits);
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   for (const auto& [unit, factor] : kUnits) {
     if (quantity.substr(digits) == unit) return number * factor;
   }
