@@ -25,7 +25,8 @@ std::vector<FaultRequest> earliest_cards(const std::vector<FaultRequest>& cards,
   std::vector<FaultRequest> restarts = cards;
   std::erase_if(restarts, [&](const FaultRequest& card) {
     const auto is_caller = [&](const auto& connection) { return connection.first == card.role; };
-    const bool restarts_it = card.is(FaultKind::kKill) || card.is(FaultKind::kShutdown);
+    const FaultTraits& traits = fault_traits(card.fault);
+    const bool restarts_it = traits.is_change() || traits.shape(card.shape).effect == FaultEffect::kStops;
     return !restarts_it || std::ranges::none_of(seen.connections, is_caller);
   });
   return restarts.empty() ? cards : restarts;
@@ -161,9 +162,11 @@ bool RandomRounds::begin_next(MonotonicTime now) {
   if (!random_.follows_dependencies && has_choice(plan_) && chosen_deck(plan_, {}, {}).empty()) return false;
   draws_.random_ended(Duration());
   if (random_.follows_dependencies && cards.empty()) return begin_outage(now);
-  if (random_.follows_dependencies && is_outage_due(now) && begin_outage(now)) return true;
+  // The longer limit of a long outage would also cover a short round after it.
+  const bool had_outage = !random_.overtime && !tried_outages_.empty();
+  if (random_.follows_dependencies && (had_outage || is_outage_due(now)) && begin_outage(now)) return true;
   // A fault that the end of the load would cut short proves less than its record says.
-  if (round_ > 0 && now + drawn.front().length + rest_for_limits(plan_) > load_limit_) {
+  if (had_outage || (round_ > 0 && now + drawn.front().length + rest_for_limits(plan_) > load_limit_)) {
     stage_ = Stage::kOutOfTime;
     return !random_.overtime || begin_outage(now);
   }

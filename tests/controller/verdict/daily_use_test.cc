@@ -107,6 +107,17 @@ TEST(RoundChoice, ATimeLimitDropsShortRoundsBeforeALongOutage) {
   EXPECT_THAT(names_of_rounds(verdict_of_shop(scenario)), ::testing::Not(Contains("long kill db")));
 }
 
+TEST(RoundChoice, NoShortRoundFollowsALongOutage) {
+  ShopScenario scenario = draw_shop(Trait::kBacksOff, 1);
+  scenario.trait = Trait::kPlain;
+  scenario.plan.random_faults->kinds = {"kill", "pause", "shutdown"};
+  scenario.plan.random_faults->overtime = false;
+  for (std::int64_t limit = 80; limit < 100; limit += 2) {
+    scenario.plan.time_limit = seconds(limit);
+    EXPECT_THAT(names_of_rounds(verdict_of_shop(scenario)).back(), HasSubstr("long ")) << limit;
+  }
+}
+
 TEST(Inspection, TheLoadEndsWithTheFirstRoundThatLosesAWrite) {
   ShopScenario scenario = shop_in_rounds(Trait::kLosesJobs);
   scenario.plan.random_faults->outage = seconds(40);
