@@ -26,7 +26,9 @@ Caretaker::Caretaker(const std::function<void()>& duty) {
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) ::signal(signal, SIG_IGN);
   // Who reads what the controller prints must not wait for us.
   const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, standard);
+  if (null >= 0) {
+    for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) ::dup2(null, standard);
+  }
   constexpr int kWatched = 3;
   if (watched.get() != kWatched) ::dup3(watched.get(), kWatched, O_CLOEXEC);
   os::close_from(kWatched + 1);

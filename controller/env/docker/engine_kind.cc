@@ -42,7 +42,8 @@ bool shares_our_namespaces(const std::string& socket) {
   socket.copy(address.sun_path, sizeof address.sun_path - 1);
   ucred peer{};
   socklen_t size = sizeof peer;
-  if (::connect(connection.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
+  if (!connection.open() ||
+      ::connect(connection.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0 ||
       ::getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0)
     return false;
   const auto shares = [&](const char* kind) {

@@ -22,7 +22,7 @@ std::string own_address_toward(const std::string& address) {
   const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> owned(found, &::freeaddrinfo);
   const os::Fd socket(::socket(found->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   std::array<char, NI_MAXHOST> text{};
-  const bool known = ::connect(socket.get(), found->ai_addr, found->ai_addrlen) == 0 &&
+  const bool known = socket.open() && ::connect(socket.get(), found->ai_addr, found->ai_addrlen) == 0 &&
                      ::getsockname(socket.get(), found->ai_addr, &found->ai_addrlen) == 0 &&
                      ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0,
                                    NI_NUMERICHOST) == 0;
