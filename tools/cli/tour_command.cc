@@ -191,8 +191,8 @@ int tour_command(TourCommandOptions options) {
 
 void add_tour_command(CLI::App& app, const std::vector<std::string>& argv, std::function<int()>& chosen) {
   CLI::App& command = *app.add_subcommand("tour",
-                                          "Compare Raft, Multi-Paxos, CRDTs and Redlock under the same five "
-                                          "faults. With --env local, it takes about two minutes.");
+                                          "Compare four built-in protocols under the same five faults. With "
+                                          "--env local, it takes about two minutes.");
   const auto options = std::make_shared<TourCommandOptions>();
   options->common.argv = argv;
   add_value(command, "protocols", "NAME", options->tour.protocols,
