@@ -193,6 +193,7 @@ class Conclusion {
 
   [[nodiscard]] std::string figures(const Value& results) const {
     std::vector<std::string> kinds;
+    kinds.reserve(by_f_.size());
     for (const auto& [f, tally] : by_f_)
       kinds.push_back(fmt::format("{} {} of {}", f, tally.ok, tally.count()));
     std::string out =

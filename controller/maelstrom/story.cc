@@ -240,7 +240,8 @@ void thin_out(std::vector<Flight>& flights, const std::string& reader) {
   std::ptrdiff_t seen = 0;
   std::vector<Flight> kept;
   for (Flight& flight : flights) {
-    if (!is_attempt(flight) || ++seen <= kAtEachEnd || seen > attempts - kAtEachEnd)
+    if (is_attempt(flight)) ++seen;
+    if (!is_attempt(flight) || seen <= kAtEachEnd || seen > attempts - kAtEachEnd)
       kept.push_back(std::move(flight));
   }
   flights = std::move(kept);

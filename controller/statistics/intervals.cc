@@ -16,7 +16,8 @@ std::pair<std::size_t, std::size_t> median_ranks(std::size_t n) {
   for (std::size_t i = 0; i < middle; ++i) half += share[i];
   const double all = 2 * half + (n % 2 == 0 ? 1 : 2);
   std::size_t k = 0;
-  for (double below = share[0]; k < middle && below <= 0.025 * all; below += share[k]) ++k;
+  double below = share[0];
+  while (k < middle && below <= 0.025 * all) below += share[++k];
   const std::size_t low = k == 0 ? 0 : k - 1;
   return {low, n - 1 - low};
 }

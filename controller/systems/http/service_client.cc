@@ -68,7 +68,7 @@ Status await_controller(std::uint16_t port) {
   const sockaddr_in any{.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {}, .sin_zero = {}};
   const timeval limit{120, 0};
   ::setsockopt(listener.get(), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-  if (::bind(listener.get(), reinterpret_cast<const sockaddr*>(&any), sizeof any) != 0 ||
+  if (!listener.open() || ::bind(listener.get(), reinterpret_cast<const sockaddr*>(&any), sizeof any) != 0 ||
       ::listen(listener.get(), 1) != 0)
     return Error{ErrorCode::kInternal, fmt::format("cannot listen at port {}", port)};
   for (char first = 0;;) {
