@@ -16,8 +16,7 @@ ORDEAL = os.path.abspath(sys.argv.pop(1))
 VALID, INVALID, VACUOUS, REFUSED, NO_ENVIRONMENT = 0, 1, 2, 254, 255
 
 LOSE = "at: 1s, for: 2s, fault: request, shape: lose-reply, share: 50%, target: n1"
-UNSYNCED = ["at: 0s, for: 100ms, fault: kill, target: n1",
-            "when: net-call, unsynced: true, node: n1, at: 100ms, within: 3s, for: 100ms, fault: power, "
+UNSYNCED = ["when: net-call, unsynced: true, node: n1, at: 0s, within: 4s, for: 100ms, fault: power, "
             "target: that-node"]
 BEFORE_QUEUE = ["when: net-call, peer: queue, begins: '{\"f\": \"add\"', node: n1, at: 1s, for: 100ms, "
                 "fault: kill, target: that-node"]

@@ -1,11 +1,12 @@
 """An API that logs each element, acknowledges it, and hands it to a queue.
 
 correct             The log is the outbox: after a start, all of it is sent again.
-acknowledges-first  The first write after a start is acknowledged a moment before its sync.
+acknowledges-first  The fifteenth write after a start is acknowledged a moment before its sync.
 no-outbox           What was still to be sent is only in memory.
 
 A read asks the queue, once all has been sent. With acknowledges-first, it asks the log.
 """
+import itertools
 import json
 import os
 import queue
@@ -21,7 +22,7 @@ log = open(folder + "/log", "a+")
 log.seek(0)
 rows = [json.loads(line) for line in log if line.endswith("\n")]
 outbox = queue.Queue()
-is_first = style == "acknowledges-first"
+writes = itertools.count(1)
 
 
 def sync_after(handler):
@@ -30,14 +31,13 @@ def sync_after(handler):
 
 
 def at_queue(f, key, value):
-    global is_first
     with lock:
         if f == "read":
             return {"value": sorted({v for k, v in rows if k == key})}
         print(json.dumps([key, value]), file=log, flush=True)
         rows.append([key, value])
-        if role == "api" and is_first:
-            is_first = False
+        # The first writes may be Ordeal's own probes, which are not in the history.
+        if role == "api" and style == "acknowledges-first" and next(writes) == 15:
             threading.Thread(target=sync_after, args=[threading.current_thread()]).start()
         else:
             os.fsync(log)
