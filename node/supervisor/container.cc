@@ -16,6 +16,7 @@
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <sstream>
 #include <string_view>
 
 namespace ordeal::supervisor {
@@ -55,8 +56,11 @@ Origin origin_of(pid_t process) {
   int parent = -1;
   unsigned flags = 0;
   char state = 'Z';
-  if (const std::size_t end = text.rfind(')'); end != std::string::npos)
-    std::sscanf(text.c_str() + end + 1, " %c %d %*d %*d %*d %*d %u", &state, &parent, &flags);
+  if (const std::size_t end = text.rfind(')'); end != std::string::npos) {
+    int skipped = 0;
+    std::istringstream(text.substr(end + 1)) >> state >> parent >> skipped >> skipped >> skipped >> skipped >>
+        flags;
+  }
   return {parent == 0 && state != 'Z', (flags & kForkedWithoutExec) == 0};
 }
 
