@@ -331,8 +331,8 @@ class Starting(FolderTest):
         system = {"version": 1, "name": "toy", "node": SYSTEM["node"], "plan": {"load": {"rate": 5}},
                   "commands": {"write": 'echo "$MARK" >> marks', "read": "cat marks"}}
         self.write("system.yaml", json.dumps(system))
-        output = self.finish(self.start("run", "--system", "toy", "--dry-run", "--only", "?"), 254, "kill one")
-        self.assertNotIn("leader", output)
+        process = self.start("run", "--system", "toy", "--dry-run", "--only", "?")
+        self.assertNotIn("leader", self.finish(process, 254, "kill one"))
 
     def test_the_system_sets_the_time_for_its_setup_and_its_first_answer(self):
         self.describe(self.REFUSED, start_timeout="2s")
