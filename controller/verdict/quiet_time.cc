@@ -192,15 +192,13 @@ void add_errors(const RoundFacts& facts, const std::vector<QuietTime>& times, st
       if (!excess) continue;
       if (refuses_clearly_more({requests, 0}, excess->count)) {
         all.push_back(*excess);
-      } else {
+      } else if (requests > 0) {
         unclear[{service.second, time.healed}].add(*excess, requests);
       }
     }
   }
   for (const UnclearKinds& kinds : unclear | std::views::values) {
-    // A clear kind has asked for the control already, and an unclear one could only make the run vacuous.
-    const bool is_told = std::ranges::contains(all, kinds.worst.node, &Excess::node);
-    if (!is_told && refuses_clearly_more(kinds.before, kinds.after)) all.push_back(kinds.worst);
+    if (refuses_clearly_more(kinds.before, kinds.after)) all.push_back(kinds.worst);
   }
 }
 
