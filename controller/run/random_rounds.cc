@@ -163,10 +163,11 @@ bool RandomRounds::begin_next(MonotonicTime now) {
   draws_.random_ended(Duration());
   if (random_.follows_dependencies && cards.empty()) return begin_outage(now);
   // The longer limit of a long outage would also cover a short round after it.
-  const bool had_outage = !random_.overtime && !tried_outages_.empty();
-  if (random_.follows_dependencies && (had_outage || is_outage_due(now)) && begin_outage(now)) return true;
+  if (has_dropped_rounds_) return begin_outage(now);
+  has_dropped_rounds_ = random_.follows_dependencies && is_outage_due(now) && begin_outage(now);
+  if (has_dropped_rounds_) return true;
   // A fault that the end of the load would cut short proves less than its record says.
-  if (had_outage || (round_ > 0 && now + drawn.front().length + rest_for_limits(plan_) > load_limit_)) {
+  if (round_ > 0 && now + drawn.front().length + rest_for_limits(plan_) > load_limit_) {
     stage_ = Stage::kOutOfTime;
     return !random_.overtime || begin_outage(now);
   }

@@ -91,7 +91,8 @@ class RandomRounds {
   // Of the present round.
   DueFault due_;
   bool is_long_ = false;
-  std::string fault_;  ///< in words. Empty: it was not verified
+  bool has_dropped_rounds_ = false;  ///< to leave the rest of the time limit to the long outages
+  std::string fault_;                ///< in words. Empty: it was not verified
   std::uint64_t upgrades_before_ = 0;
   MonotonicTime began_;
   std::optional<MonotonicTime> overdue_since_;  ///< on a busy machine
