@@ -64,7 +64,7 @@ TEST(TrafficWatch, DropsWhatTheSearchListAdded) {
 }
 
 TEST(TrafficWatch, DamagedPacketsCannotFillItsMemory) {
-  std::mt19937 random(1);  // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must repeat
+  std::mt19937 random(1);  // NOLINT(bugprone-random-generator-seed): the test must repeat
   SeenTraffic seen;
   for (int i = 0; i < 20'000; ++i) {
     std::string packet = kWatchedReply;

@@ -22,7 +22,8 @@ class SharedAssertionFile : public ::testing::Test {
   static void say(std::ofstream& program, const char* condition) {
     program
         << R"({"antithesis_assert": {"assert_type": "always", "hit": true, "must_hit": true, "id": "sum", "condition": )"
-        << condition << "}}" << std::endl;
+        << condition << "}}\n"
+        << std::flush;
   }
   std::string records() {
     relay_.follow(/*has_ended=*/true);
