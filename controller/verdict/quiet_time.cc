@@ -221,12 +221,25 @@ bool exits_far_more(const Excess& excess, std::int64_t usual, Duration usual_len
          kFarAbove * static_cast<double>(usual) * excess.length.seconds();
 }
 
+/// From when on a noted exit is certainly later than `limit`. Those during a stall are noted only after it.
+Duration noted_after(const HistoryTable& history, Duration limit) {
+  constexpr Duration kNotedWithin = seconds(1);
+  Duration from = limit;
+  for (const std::size_t line : nemesis_lines(history, kStalled)) {
+    const Op stall = history.op(line);
+    if (stall.time - Duration(detail_number(stall.value, "ns")) < limit)
+      from = std::max(from, stall.time + kNotedWithin);
+  }
+  return from;
+}
+
 void add_exits(const RoundFacts& facts, const std::vector<QuietTime>& times, std::vector<Excess>& all) {
   const Duration began = load_phase(facts.info)->from;
   const Duration first_fault = std::max(facts.faults.front().asked, began + nanoseconds(1));
   std::map<std::string, Excess> usual = exits_between(facts.history, began, first_fault);
   for (const QuietTime& time : times) {
-    std::map<std::string, Excess> late = exits_between(facts.history, time.healed + time.limit, time.to);
+    std::map<std::string, Excess> late =
+        exits_between(facts.history, noted_after(facts.history, time.healed + time.limit), time.to);
     for (const auto& [node, excess] : exits_between(facts.history, time.healed, time.to)) {
       if (late[node].count.refused >= kLateExitsMin &&
           exits_far_more(excess, usual[node].count.refused, first_fault - began))

@@ -115,6 +115,13 @@ TEST(Verdict, FindsErrorsThatAreClearOnlyForAllKindsOfRequestTogether) {
   EXPECT_EQ(run_virtually(scenario, kSeed).result.verdict.verdict, RunVerdict::kInvalid);
 }
 
+TEST(Verdict, ExitsThatAStallHasHiddenAreNotLate) {
+  constexpr std::uint64_t kSeed = 45625;
+  const VirtualRun run = run_virtually(draw_scenario(kSeed), kSeed);
+  ASSERT_EQ(run.truth, Truth::kCorrect);
+  EXPECT_NE(run.result.verdict.verdict, RunVerdict::kInvalid);
+}
+
 TEST(Verdict, AControlWaitsUntilACacheShowsThatARestartLosesData) {
   constexpr std::uint64_t kSeed = 7176;
   const Scenario scenario = draw_scenario(kSeed);
