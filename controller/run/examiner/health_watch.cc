@@ -94,7 +94,7 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
     const std::int64_t added = count - (restarts_.contains(node) ? restarts_.at(node).first : 0);
     if (added <= 0) continue;
     if (restarts_.contains(node) && std::ranges::count(looping_before_, node) == 0)
-      follow_exit(now - restarts_.at(node).second, now);
+      follow_exit(node, now - restarts_.at(node).second, now);
     restarts_[node] = {count, now};
     if (std::ranges::count(looping_before_, node) == 0) last_unwell_ = now;
     if (is_active_ && !load_began_) continue;
@@ -106,17 +106,27 @@ void HealthWatch::take(const Checkup& checkup, MonotonicTime now, RunOutput& out
   if (has_health && is_probing() && probe_began_ <= asked_) follow_probe(checkup, now, output);
 }
 
-void HealthWatch::follow_exit(Duration gap, MonotonicTime now) {
+void HealthWatch::follow_exit(NodeId node, Duration gap, MonotonicTime now) {
+  const bool is_third = exited_twice_.erase(node) > 0;
   // The health probe of an application finds the faster loops.
-  if (!had_faults_ || last_fault_ >= asked_ || gap > kExitGapMax || (is_active_ && gap < kSteadyAfter))
+  if (!had_faults_ || has_seen_loop_ || gap > kExitGapMax || (is_active_ && gap < kSteadyAfter)) return;
+  const MonotonicTime next_exit_by = now + gap * 3 / 2 + seconds(1);
+  if (last_fault_ >= asked_) {
+    // A loop may keep step with the rounds, so that each exit looks like the effect of a fault.
+    if (is_third) {
+      awaits_exit_until_ = std::max(awaits_exit_until_, next_exit_by);
+    } else {
+      exited_twice_.insert(node);
+    }
     return;
+  }
   const Duration limit =
       plan_.expect_recovery + (plan_.system.declares_start_timeout ? plan_.system.start_timeout : Duration());
   ++quiet_exits_;
   if (now > std::max(last_fault_, postponed_until_) + limit + kCheckupGap) ++late_exits_;
   // The verdict then has its evidence, so no round waits any more.
-  has_seen_loop_ = has_seen_loop_ || (late_exits_ >= kLateExitsMin && quiet_exits_ >= kAccusedExitsMin);
-  awaits_exit_until_ = has_seen_loop_ ? now : now + gap * 3 / 2 + seconds(1);
+  has_seen_loop_ = late_exits_ >= kLateExitsMin && quiet_exits_ >= kAccusedExitsMin;
+  awaits_exit_until_ = has_seen_loop_ ? now : next_exit_by;
 }
 
 std::vector<NodeId> HealthWatch::looping() const {

@@ -34,7 +34,7 @@ class HealthWatch {
   /// The limit of a probe counts from this time at the earliest.
   void postpone_limits(MonotonicTime until) { postponed_until_ = until; }
   [[nodiscard]] bool is_probing() const { return probe_began_.has_value(); }
-  /// A node has exited twice without a fault, some seconds apart. The round must wait whether that goes on.
+  /// A node exits every few seconds. The round must wait whether that goes on without a fault.
   [[nodiscard]] bool awaits_exit(MonotonicTime now) const { return now < awaits_exit_until_; }
   [[nodiscard]] bool last_probe_failed() const { return last_probe_failed_; }
   /// An open probe ends with an unknown outcome.
@@ -46,7 +46,7 @@ class HealthWatch {
 
  private:
   [[nodiscard]] std::vector<NodeId> looping() const;
-  void follow_exit(Duration gap, MonotonicTime now);
+  void follow_exit(NodeId node, Duration gap, MonotonicTime now);
   void follow_probe(const Checkup& checkup, MonotonicTime now, RunOutput& output);
   void record(OpType type, Value::Map value, std::string error, MonotonicTime now, RunOutput& output);
 
@@ -67,6 +67,7 @@ class HealthWatch {
   MonotonicTime last_fault_;  ///< when one was last active
   MonotonicTime awaits_exit_until_;
   bool has_seen_loop_ = false;
+  std::set<NodeId> exited_twice_;  ///< some seconds apart, the second time during a fault
   // Since the latest fault.
   std::int64_t quiet_exits_ = 0;
   std::int64_t late_exits_ = 0;  ///< after the limit

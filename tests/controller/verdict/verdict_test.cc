@@ -122,6 +122,13 @@ TEST(Verdict, ExitsThatAStallHasHiddenAreNotLate) {
   EXPECT_NE(run.result.verdict.verdict, RunVerdict::kInvalid);
 }
 
+TEST(Verdict, FindsACrashLoopThatKeepsStepWithTheRounds) {
+  constexpr std::uint64_t kSeed = 46381;
+  const Scenario scenario = draw_scenario(kSeed);
+  ASSERT_EQ(scenario.bug, Bug::kExitsAgainAndAgain);
+  EXPECT_EQ(run_virtually(scenario, kSeed).result.verdict.verdict, RunVerdict::kInvalid);
+}
+
 TEST(Verdict, AControlWaitsUntilACacheShowsThatARestartLosesData) {
   constexpr std::uint64_t kSeed = 7176;
   const Scenario scenario = draw_scenario(kSeed);
