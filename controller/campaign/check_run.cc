@@ -122,6 +122,21 @@ void check_copies(const std::filesystem::path& run, const CheckLimits& limits, c
   own = verdict::join_copies(stored->copy, records);
 }
 
+/// Default limits may accuse or clear the system, so a verdict that rests on them must be the run's own.
+Status doubt_default_limits(const std::filesystem::path& run, verdict::Decision& decision) {
+  using report::RunVerdict;
+  const Result<report::VerdictRecord> own = read_verdict(run);
+  const bool is_decided = decision.verdict == RunVerdict::kValid || decision.verdict == RunVerdict::kInvalid;
+  if (is_decided && (!own.ok() || own->verdict != decision.verdict))
+    return invalid_argument(
+        "the run's system/system.yaml is missing or damaged, so its time limits are unknown. Copy the whole "
+        "run again, or check only its history with --model");
+  decision.unchecked.push_back(
+      {"default-limits",
+       "the system's own time limits and faults, because the run's system.yaml is missing or damaged"});
+  return {};
+}
+
 }  // namespace
 
 Result<CheckedRun> check_run(const std::string& history, CheckOptions options, const std::string& system) {
@@ -129,7 +144,8 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   // Whoever names a model wants to know that alone.
   const bool as_planned = run && options.model.empty();
   std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
-  if (plan && system_kind(*plan).has_folder) env::restore_system(*run / env::kSystemCopy, *plan);
+  const bool lacks_limits =
+      plan && system_kind(*plan).has_folder && !env::restore_system(*run / env::kSystemCopy, *plan);
   if (!system.empty() && (!as_planned || !plan))
     return invalid_argument(
         "--system needs the folder of a stored run, and cannot be combined with --model or --model-program");
@@ -170,6 +186,8 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   input.history = std::exchange(file->history, {});
   const FinishOptions finish{.plan = plan ? &*plan : nullptr};
   verdict::Decision decision = decide_run(finish.plan, input);
+  if (Status same = as_planned && lacks_limits ? doubt_default_limits(*run, decision) : Status(); !same.ok())
+    return same.error();
   Result<RunResult> result = finish_run(std::move(input), std::move(decision), finish);
   if (!result.ok()) return result.error();
   if (run && read_run_info(*run).ok()) result->directory = run->empty() ? "." : *run;

@@ -1,6 +1,7 @@
 // Operations of a run: who starts the next one, and what becomes of it.
 
 #include "checkers/final_reads.h"
+#include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/parts.h"
 #include "controller/run/run_state.h"
@@ -212,12 +213,22 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
 }
 
 void RunLoop::State::make_room_for_examiner(const ClientOutcome& outcome) {
-  // In other workloads, a connection may hold something that the checker counts on.
-  const bool may_disconnect = system_kind(plan).has_client_programs && examiner_watches_load(plan) &&
-                              !has_own_workload(plan) && !workload->follows_clients();
-  if (phase <= RunPhase::kLoad || !may_disconnect ||
-      !crowded.keeps_out(outcome, examiner.nears_accusation(now.monotonic)))
+  if (phase <= RunPhase::kLoad || !system_kind(plan).has_client_programs || may_overload(plan)) return;
+  // An open `acquire` would get the lock of a holder that is disconnected without a `release`.
+  const bool has_sessions = uses_locks(plan) || workload->follows_clients();
+  if (has_sessions && std::ranges::any_of(load_slots, [&](Slot slot) { return clients.busy(slot); })) return;
+  if (!crowded.keeps_out(outcome, examiner.nears_accusation(now.monotonic))) return;
+  // Its data may last only as long as a connection, so a disconnect could look like a loss.
+  if (has_own_workload(plan)) {
+    tally.leave_unchecked("clients-connected",
+                          "whether idle clients kept the examiner out, because those of a system's own "
+                          "workload stay connected. If the system has few workers, lower --concurrency");
     return;
+  }
+  // A new process has no watch, so it gets no last poll.
+  if (has_sessions) {
+    for (const Slot slot : load_slots) clients.renew(slot);
+  }
   output->ends_idle_programs = true;
   tally.leave_unchecked(
       "clients-disconnected",

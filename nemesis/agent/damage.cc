@@ -70,11 +70,11 @@ boost::json::object Damage::read(std::string_view kind, JsonObject& body) const 
   return members;
 }
 
-Status Damage::check(const WantedFault&, const std::vector<WantedFault>& others) const {
-  if (others.empty()) return {};
-  return Error{
-      ErrorCode::kUnavailable,
-      fmt::format("fault {} has already damaged files here. Remove that fault first", others.front().id)};
+Status Damage::check(const WantedFault& fault, const std::vector<WantedFault>& others) const {
+  if (others.empty() && (!struck_ || struck_->fault.body == fault.body)) return {};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("fault {} has already damaged files here. Remove that fault first",
+                           others.empty() ? struck_->fault.id : others.front().id)};
 }
 
 Status Damage::set(const std::vector<WantedFault>& faults, const Guard& guard) {

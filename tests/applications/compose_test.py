@@ -104,6 +104,16 @@ class Long(LongShop, Compose):
                                         capture_output=True).returncode == 0, "the table")
         return ["--attach", "compose:shop"]
 
+    def test_attached_health_check_must_pass_again(self):
+        once = "if test -e /tmp/ran; then rm /tmp/well; else touch /tmp/ran /tmp/well; fi; exec sleep 999"
+        check = {"test": "test -e /tmp/well", "interval": "1s"}
+        self.replace_services({"web": {}, "side": {"command": once, "healthcheck": check}}, name="shop")
+        self.addCleanup(self.compose, "down", "--volumes", "--timeout=1")
+        self.compose("up", "--detach", "--wait")
+        plan = NO_FAULTS + "faults: {events: [{at: 1s, for: 1s, fault: kill, target: side}]}\n"
+        said = self.ordeal(1, *self.run_arguments(plan), "--attach", "compose:shop")
+        self.assertIn("side-1 did not recover", said)
+
     def own_copy_state(self):
         containers = self.compose("ps", "--quiet").split()
         return (shell("docker", "inspect", "--format={{.State.StartedAt}} {{.State.Status}}", *containers),

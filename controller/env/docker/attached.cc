@@ -5,9 +5,11 @@
 #include "controller/env/beside.h"
 #include "controller/env/container/run_owner.h"
 #include "controller/env/docker/agent_container.h"
+#include "controller/env/docker/copy/health_check.h"
 #include "controller/env/docker/engine_kind.h"
 #include "controller/env/docker/image.h"
 #include "controller/env/replica_end.h"
+#include "os/json.h"
 #include "os/process.h"
 
 #include <fmt/format.h>
@@ -127,6 +129,12 @@ Status AttachedCluster::set_up() {
       std::make_unique<EngineEvents>(engine_, fmt::format(R"({{"event":["die"],"container":[{}]}})", ids));
   std::vector<Healthy> wanted;
   for (std::size_t i = 0; i < targets_.size(); ++i) {
+    const auto seen = engine_.ask("GET", "/containers/" + targets_[i].id + "/json");
+    if (!seen.ok()) return seen.error();
+    // A container has its health check at the same place as an image.
+    if (const auto container = os::read_json(*seen);
+        os::text_at(container, "/State/Health/Status") == "healthy")
+      checked_.emplace(i, Service(targets_[i].name, {}, container));
     const auto agent = start_agent(i);
     if (!agent.ok()) return agent.error();
     runtime_.add(targets_[i], *agent, agent_name(run_, endpoints_[i].node));
@@ -135,6 +143,21 @@ Status AttachedCluster::set_up() {
          [this, id = *agent, log = log_of(i, "agent")] { return quote_output(engine_, id, log); }});
   }
   return wait_until_healthy(wanted, options_.start_timeout, [] { return Status(); });
+}
+
+/// It runs each check itself, because the engine's own result may be a whole interval old.
+Async<Nothing> AttachedCluster::check_health(Transport& transport, Checkup& checkup) {
+  for (const auto& [index, service] : checked_) {
+    const std::string& id = targets_[index].id;
+    HttpRequest request{"GET", engine_.url_of("/containers/" + id + "/json"), "", "", engine_.socket()};
+    const auto body = co_await ask_engine(transport, std::move(request));
+    if (!body.ok()) continue;
+    // The delay before the engine restarts a container is not the application's.
+    if (const auto state = parse_container(*body); !state.ok() || !state->running) continue;
+    std::string words = co_await run_health_check(transport, engine_, id, service);
+    checkup.health[endpoints_[index].node] = std::move(words);
+  }
+  co_return Nothing();
 }
 
 std::vector<std::string> AttachedCluster::notes() const {

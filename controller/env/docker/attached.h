@@ -4,6 +4,7 @@
 
 #include "controller/env/cluster.h"
 #include "controller/env/docker/container_runtime.h"
+#include "controller/env/docker/copy/service.h"
 #include "controller/env/docker/engine.h"
 #include "controller/env/docker/leftovers.h"
 #include "controller/env/docker/targets.h"
@@ -36,6 +37,7 @@ class AttachedCluster : public Cluster {
   [[nodiscard]] std::map<std::string, NodeId> names() const override { return names_of_targets(targets_); }
   [[nodiscard]] std::vector<std::string> notes() const override;
   [[nodiscard]] std::map<NodeId, std::int64_t> restarts() override { return restarts_; }
+  Async<Nothing> check_health(Transport& transport, Checkup& checkup) override;
   [[nodiscard]] NodeRuntime* runtime() override { return &runtime_; }
   [[nodiscard]] std::vector<Death> deaths() override;
   [[nodiscard]] std::vector<std::string> logs() const override { return logs_; }
@@ -54,6 +56,8 @@ class AttachedCluster : public Cluster {
   std::string image_;
   std::vector<ContainerState> targets_;  ///< as they were before the run
   std::vector<std::string> finished_;    ///< Targets::finished
+  std::map<std::size_t, Service>
+      checked_;  ///< by index, the targets whose health check passed before the run
   ContainerRuntime runtime_;
   std::vector<Endpoint> endpoints_;
   std::string token_;

@@ -2,6 +2,7 @@
 
 #include "common/check.h"
 #include "controller/plan/limit_rules.h"
+#include "controller/plan/lock_rules.h"
 #include "controller/plan/system_kind.h"
 #include "controller/run/commands/command_terms.h"
 
@@ -397,8 +398,8 @@ bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
 }
 
 bool Examiner::reads_cold() const {
-  return system_kind(plan_).has_client_programs && examiner_watches_load(plan_) && !has_own_workload(plan_) &&
-         !workload_.follows_clients();
+  return system_kind(plan_).has_client_programs && !uses_locks(plan_) && !may_overload(plan_) &&
+         !has_own_workload(plan_) && !workload_.follows_clients();
 }
 
 void Examiner::keep_for_cold_reads(const ExaminerClients::Reply& reply) {
@@ -419,8 +420,17 @@ void Examiner::begin_cold_reads(MonotonicTime now) {
   for (const Op& open : clients_.open_requests()) warm_.doubt(open);
   std::vector<NodeId> nodes = cold_.suspects();
   std::erase_if(nodes, [&](NodeId node) { return health_.has_finished(node); });
-  if (!nodes.empty())
-    cold_.begin(commands_ ? commands_->cold_sample() : warm_.sample(), std::move(nodes), now);
+  if (nodes.empty()) return;
+  ColdSample sample = commands_ ? commands_->cold_sample() : warm_.sample();
+  // A workload without final reads has said so, and commands choose their own sample.
+  const bool has_read_data = system_kind(plan_).has_client_programs && !commands_ && tally_.recovered();
+  if (has_read_data && !plan_.control && sample.reads.empty()) {
+    tally_.leave_unchecked("cold-reads",
+                           fmt::format("whether the memory of {} hides a loss, because Ordeal cannot repeat "
+                                       "these final reads. To check it, end the plan with a shutdown there",
+                                       name_nodes(nodes)));
+  }
+  cold_.begin(std::move(sample), std::move(nodes), now);
 }
 
 bool Examiner::run_reads(Now now, bool changes_open, RunOutput& output) {

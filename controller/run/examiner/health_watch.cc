@@ -167,6 +167,11 @@ void HealthWatch::follow_probe(const Checkup& checkup, MonotonicTime now, RunOut
       record(OpType::kFail, {{"node", node_name(node)}}, words, now, output);
     return;
   }
+  if (plan_.system.is_attached && checkup.health.empty()) {
+    tally_.leave_unchecked("health",
+                           "the components' own health checks, because Ordeal found none to follow. It does "
+                           "not follow the readiness probes of attached pods");
+  }
   record(OpType::kOk,
          {{"checked", std::ssize(passed_)},
           {"well_since", std::max(Duration(), recorder_.since_start(last_unwell_)).ns()}},

@@ -3,6 +3,8 @@
 #include "nemesis/agent/proxy_bypass.h"
 #include "os/files.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -19,6 +21,15 @@ MessageFaults::MessageFaults(std::vector<Family> families, RemoteRuleSettings se
                             : possible_) {}
 
 Status MessageFaults::check(const WantedFault& fault, const std::vector<WantedFault>&) const {
+  if (const auto active = std::ranges::find(wanted_, fault.id, &WantedFault::id); active != wanted_.end()) {
+    // An active rule follows only one change: its held call passes, and the reply is held instead.
+    FaultBody followed = active->body;
+    if (const MessageRule rule(followed.members); rule.call && rule.shape == MessageShape::kHold)
+      followed.members["reply"] = true;
+    if (fault.body != active->body && fault.body != followed)
+      return Error{ErrorCode::kUnavailable,
+                   fmt::format("fault {} cannot change while it is active. Remove it first", fault.id)};
+  }
   const bool is_outgoing = fault.body.kind == "request" && !MessageRule(fault.body.members).of_clients;
   if (site_ != Site::kPod || !is_outgoing || !has_proxy_rules()) return {};
   return Error{

@@ -271,10 +271,10 @@ TEST(SystemDescription, ASystemMayTakeAsLongToStartAsToRecover) {
 TEST(SystemDescription, AStoredRunGetsItsLimitsBackFromItsCopy) {
   const test::TemporaryDirectory folder;
   Plan plan;
-  env::restore_system(folder.path(), plan);
+  EXPECT_FALSE(env::restore_system(folder.path(), plan));
   EXPECT_EQ(plan.system, SystemPlan());
   static_cast<void>(folder.write("system.yaml", with("start_timeout: 2min")));
-  env::restore_system(folder.path(), plan);
+  EXPECT_TRUE(env::restore_system(folder.path(), plan));
   EXPECT_TRUE(plan.system.declares_start_timeout);
   EXPECT_EQ(plan.system.start_timeout, seconds(120));
 }

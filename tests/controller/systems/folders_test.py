@@ -379,5 +379,16 @@ perform = lambda op: ask(op) if op["node"] == "n1" else {"type": "fail", "error"
         self.assertIn('data-testid="unchecked">failover', (self.stored / "report.html").read_text())
 
 
+class StoredCopy(FolderTest):
+    def test_a_check_without_it_may_only_confirm_the_verdict(self):
+        self.describe()
+        self.finish(self.start_run(), 0)
+        (self.stored / "system/system.yaml").unlink()
+        self.finish(self.start("check", "store/latest"), 0, "the system's own time limits")
+        record = self.stored / "verdict.json"
+        record.write_text(json.dumps({**json.loads(record.read_text()), "verdict": "invalid"}))
+        self.finish(self.start("check", "store/latest"), 254, "system/system.yaml")
+
+
 if __name__ == "__main__":
     test_main.main()

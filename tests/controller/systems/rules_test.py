@@ -130,6 +130,26 @@ class CleanStops(FolderTest):
         self.assertIn('"grace-ns":1000000000', (self.stored / "history.jsonl").read_text())
 
 
+class ColdReads(FolderTest):
+    def test_a_script_is_read_again_after_a_restart(self):
+        code = """def change(op, answer):
+    return {**answer, "value": str(answer["value"])} if answer.get("value") else answer"""
+        write = {"at": "50ms", "client": 0, "f": "write", "key": "k", "value": "1"}
+        self.describe(code, {**fault("kill"), "workload": {"name": "script", "operations": [write]}},
+                      workloads=["script"])
+        self.assertNotIn("hides a loss", self.finish(self.start_run(), 0))
+        self.assertIn('"restart":"read-cold"', (self.stored / "history.jsonl").read_text())
+
+    def test_a_run_says_that_its_own_workload_is_not_read_again(self):
+        self.write("generate.py", """import json, os
+for i in range(int(os.environ["ORDEAL_COUNT"])):
+    print(json.dumps({"f": "read" if i % 2 else "write", "key": "k", "value": i}))
+print(json.dumps({"f": "read", "key": "k", "final": True}))""")
+        workload = {"generate": ["python3", "-S", "generate.py"], "model": "register"}
+        self.describe(plan={**fault("kill"), "workload": {"name": "own"}}, workloads={"own": workload})
+        self.finish(self.start_run(), 0, "whether the memory of n1 hides a loss")
+
+
 class Workers(FolderTest):
     def test_idle_clients_do_not_keep_the_examiner_from_a_server_with_few_workers(self):
         # A lock stands for a worker, which a client program keeps until it ends.
@@ -151,6 +171,10 @@ def perform(op):
         plan = {"load": {"concurrency": 8, "rate": 100}, "expect": {"operations": 1, "recovery": "5s"},
                 "workload": {"name": "register", "mix": {"read": 1, "write": 1}}}
         self.describe(code, plan, client=["python3", "-S", "client.py", "{{shared}}"])
+        self.finish(self.start_run(), 0, "they were disconnected after the load")
+        reads = [{"at": "100ms", "client": n, "f": "read", "key": "k"} for n in range(8)]
+        self.describe(code, {**plan, "workload": {"name": "script", "operations": reads}},
+                      workloads=["script"], client=["python3", "-S", "client.py", "{{shared}}"])
         self.finish(self.start_run(), 0, "they were disconnected after the load")
 
 

@@ -265,6 +265,13 @@ TEST(Evidence, TheTableShowsWhatSteadyUsersWouldHaveMet) {
   expect_true_table(9130, /*prints=*/false);  // All clients hang at one web server.
 }
 
+TEST(Evidence, AnAttachedRunSaysThatItFollowedNoHealthCheck) {
+  ShopScenario scenario = draw_shop(Trait::kPlain, 1);
+  scenario.plan.system.is_attached = true;
+  const report::VerdictRecord record = run_shop(scenario, 1, /*plays_control=*/false).verdict;
+  EXPECT_EQ(std::ranges::count(record.unchecked, "health", &Unchecked::code), 1);
+}
+
 TEST(Evidence, ErrorsDifferByTheirStatusButNotByTheirAddressOrDuration) {
   EXPECT_TRUE(is_same_error("no reply from 10.0.0.1 port 80 after 404 ms",
                             "no reply from 10.0.0.2 port 80 after 7 ms"));

@@ -4,8 +4,11 @@
 
 #include "common/prng.h"
 #include "nemesis/agent/api.h"
+#include "nemesis/agent/damage.h"
+#include "nemesis/agent/messages/message_faults.h"
 #include "nemesis/agent/partitions.h"
 #include "nemesis/agent/replica_faults.h"
+#include "tests/support/program.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -275,6 +278,36 @@ TEST(Guardian, UndoesThroughTheListWhatIsDueAndKeepsWhatFails) {
   EXPECT_EQ(list.size(), 1u);
   EXPECT_THAT(said, ElementsAre("ouch"));
   EXPECT_THAT(decode_undo(encode_undo({})), IsEmpty());
+}
+
+WantedFault fault_read_by(const Mechanism& mechanism, const std::string& kind, std::string_view members) {
+  JsonObject body = JsonObject::parse(members);
+  return {"f", {kind, mechanism.read(kind, body)}, moment(10)};
+}
+
+TEST(ActiveFaults, DamageCannotChange) {
+  const ordeal::test::TemporaryDirectory folder;
+  static_cast<void>(folder.write("wal", "data"));
+  Damage damage(Replica(""), {folder.path()}, Status());
+  const WantedFault restore = fault_read_by(damage, "damage", R"({"shape":"restore","files":["wal"]})");
+  ASSERT_TRUE(damage.set({restore}, [](const UndoNote&) { return Status(); }).ok());
+  EXPECT_TRUE(damage.check(restore, {}).ok());
+  const Status refused = damage.check(fault_read_by(damage, "flip", "{}"), {});
+  ASSERT_FALSE(refused.ok());
+  EXPECT_EQ(refused.error().code, ErrorCode::kUnavailable);
+}
+
+TEST(ActiveFaults, AHeldCallMayOnlyGainItsReply) {
+  MessageFaults faults({}, {}, Status(), MessageFaults::Site::kOwnNetwork);
+  const auto hold = [&](const std::string& more) {
+    return fault_read_by(faults, "request",
+                         R"({"shape":"hold","addresses":["10.0.0.2"],"call":"COMMIT")" + more + "}");
+  };
+  // A guard that refuses keeps the mechanism from this machine's packet queues.
+  EXPECT_FALSE(faults.set({hold("")}, [](const UndoNote&) -> Status { return invalid_argument("no"); }).ok());
+  EXPECT_TRUE(faults.check(hold(""), {}).ok());
+  EXPECT_TRUE(faults.check(hold(R"(,"reply":true)"), {}).ok());
+  EXPECT_FALSE(faults.check(hold(R"(,"call_number":2)"), {}).ok());
 }
 
 }  // namespace
