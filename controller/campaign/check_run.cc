@@ -144,8 +144,9 @@ Result<CheckedRun> check_run(const std::string& history, CheckOptions options, c
   // Whoever names a model wants to know that alone.
   const bool as_planned = run && options.model.empty();
   std::optional<Plan> plan = run ? executed_plan(*run) : std::nullopt;
-  const bool lacks_limits =
-      plan && system_kind(*plan).has_folder && !env::restore_system(*run / env::kSystemCopy, *plan);
+  const bool lacks_limits = plan && system_kind(*plan).has_folder &&
+                            !env::restore_system(*run / env::kSystemCopy, *plan) &&
+                            (system.empty() || !env::restore_system(system, *plan));
   if (!system.empty() && (!as_planned || !plan))
     return invalid_argument(
         "--system needs the folder of a stored run, and cannot be combined with --model or --model-program");

@@ -60,6 +60,13 @@ std::string shortened(const Value* member) {
   return fmt::format("{}... ({} bytes)", text.substr(0, kept), text.size());
 }
 
+/// A store may return a number as text, or text as a number. A script writes text, and the others numbers.
+Value as_written(const Value& value, std::string_view workload) {
+  if (workload != "script") return to_numbers(value);
+  const std::int64_t* number = value.as_int();
+  return number == nullptr ? value : Value(std::to_string(*number));
+}
+
 }  // namespace
 
 std::string error_in_answer(const Value& answer) {
@@ -179,7 +186,7 @@ ClientOutcome ProgramClient::answer(const WireReply& reply) const {
   } else if (type == "ok") {
     outcome.type = OpType::kOk;
     const Value* value = parsed->find("value");
-    outcome.value = value == nullptr ? open_->op.value : to_numbers(*value);
+    outcome.value = value == nullptr ? open_->op.value : as_written(*value, options_.workload);
     if (open_->op.f == "write" || open_->op.f == "cas" || assigns(open_->op)) outcome.value = open_->op.value;
     if ((is_transaction(open_->op) || open_->op.f == "poll") && outcome.value.as_list() != nullptr) {
       for (Value& step : *outcome.value.as_list()) {

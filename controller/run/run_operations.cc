@@ -213,11 +213,13 @@ void RunLoop::State::finish(std::optional<ClientPool::Ended>&& ended) {
 }
 
 void RunLoop::State::make_room_for_examiner(const ClientOutcome& outcome) {
-  if (phase <= RunPhase::kLoad || !system_kind(plan).has_client_programs || may_overload(plan)) return;
+  if (phase <= RunPhase::kLoad || !system_kind(plan).has_client_programs) return;
   // An open `acquire` would get the lock of a holder that is disconnected without a `release`.
   const bool has_sessions = uses_locks(plan) || workload->follows_clients();
   if (has_sessions && std::ranges::any_of(load_slots, [&](Slot slot) { return clients.busy(slot); })) return;
-  if (!crowded.keeps_out(outcome, examiner.nears_accusation(now.monotonic))) return;
+  // A disconnect ends the watches before their last poll, so a slow election must not cause one.
+  const Duration patience = has_sessions ? plan.expect_recovery / 2 : Duration();
+  if (!crowded.keeps_out(outcome, examiner.nears_accusation(now.monotonic - patience))) return;
   // Its data may last only as long as a connection, so a disconnect could look like a loss.
   if (has_own_workload(plan)) {
     tally.leave_unchecked("clients-connected",

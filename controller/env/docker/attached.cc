@@ -131,10 +131,14 @@ Status AttachedCluster::set_up() {
   for (std::size_t i = 0; i < targets_.size(); ++i) {
     const auto seen = engine_.ask("GET", "/containers/" + targets_[i].id + "/json");
     if (!seen.ok()) return seen.error();
-    // A container has its health check at the same place as an image.
-    if (const auto container = os::read_json(*seen);
-        os::text_at(container, "/State/Health/Status") == "healthy")
+    const boost::json::value container = os::read_json(*seen);
+    const std::string health = os::text_at(container, "/State/Health/Status");
+    if (health == "healthy" && os::number_at(container, "/State/Health/FailingStreak") == 0) {
+      // A container has its health check at the same place as an image.
       checked_.emplace(i, Service(targets_[i].name, {}, container));
+    } else if (!health.empty()) {
+      not_healthy_.push_back(targets_[i].name);
+    }
     const auto agent = start_agent(i);
     if (!agent.ok()) return agent.error();
     runtime_.add(targets_[i], *agent, agent_name(run_, endpoints_[i].node));
@@ -162,7 +166,12 @@ Async<Nothing> AttachedCluster::check_health(Transport& transport, Checkup& chec
 
 std::vector<std::string> AttachedCluster::notes() const {
   std::vector<std::string> notes;
-  notes.reserve(finished_.size());
+  notes.reserve(not_healthy_.size() + finished_.size());
+  for (const std::string& name : not_healthy_)
+    notes.push_back(
+        fmt::format("the health check of {} is not followed, because it does not pass yet. Start the project "
+                    "with `docker compose up --wait`",
+                    name));
   for (const std::string& name : finished_)
     notes.push_back(
         fmt::format("{0} is not tested, because it has exited with code 0. If it is a node, run "

@@ -398,7 +398,8 @@ bool Examiner::run_final_reads(Now now, bool changes_open, RunOutput& output) {
 }
 
 bool Examiner::reads_cold() const {
-  return system_kind(plan_).has_client_programs && !uses_locks(plan_) && !may_overload(plan_) &&
+  const bool drains_its_data = plan_.workload.name == "queue";
+  return system_kind(plan_).has_client_programs && !drains_its_data && !uses_locks(plan_) &&
          !has_own_workload(plan_) && !workload_.follows_clients();
 }
 
@@ -421,16 +422,15 @@ void Examiner::begin_cold_reads(MonotonicTime now) {
   std::vector<NodeId> nodes = cold_.suspects();
   std::erase_if(nodes, [&](NodeId node) { return health_.has_finished(node); });
   if (nodes.empty()) return;
-  ColdSample sample = commands_ ? commands_->cold_sample() : warm_.sample();
   // A workload without final reads has said so, and commands choose their own sample.
   const bool has_read_data = system_kind(plan_).has_client_programs && !commands_ && tally_.recovered();
-  if (has_read_data && !plan_.control && sample.reads.empty()) {
+  if (has_read_data && !plan_.control && !reads_cold()) {
     tally_.leave_unchecked("cold-reads",
                            fmt::format("whether the memory of {} hides a loss, because Ordeal cannot repeat "
-                                       "these final reads. To check it, end the plan with a shutdown there",
+                                       "this workload's final reads",
                                        name_nodes(nodes)));
   }
-  cold_.begin(std::move(sample), std::move(nodes), now);
+  cold_.begin(commands_ ? commands_->cold_sample() : warm_.sample(), std::move(nodes), now);
 }
 
 bool Examiner::run_reads(Now now, bool changes_open, RunOutput& output) {

@@ -132,10 +132,8 @@ class CleanStops(FolderTest):
 
 class ColdReads(FolderTest):
     def test_a_script_is_read_again_after_a_restart(self):
-        code = """def change(op, answer):
-    return {**answer, "value": str(answer["value"])} if answer.get("value") else answer"""
         write = {"at": "50ms", "client": 0, "f": "write", "key": "k", "value": "1"}
-        self.describe(code, {**fault("kill"), "workload": {"name": "script", "operations": [write]}},
+        self.describe(plan={**fault("kill"), "workload": {"name": "script", "operations": [write]}},
                       workloads=["script"])
         self.assertNotIn("hides a loss", self.finish(self.start_run(), 0))
         self.assertIn('"restart":"read-cold"', (self.stored / "history.jsonl").read_text())
