@@ -55,7 +55,8 @@ std::vector<VacuousReason> find_gaps(const RoundFacts& facts, const Decision& de
   std::erase_if(faults, [&](const FaultRecord& fault) { return fault.asked >= rounds.back().began; });
   RunSummary summary;
   summary.phases.push_back({RunPhase::kLoad, Duration(), rounds.back().began});
-  judge_faults(plan, /*has_peer_traffic=*/plan.nodes > 1, faults, summary);
+  const bool has_peer_traffic = plan.nodes > 1 && !plan.system.independent_nodes;
+  judge_faults(plan, has_peer_traffic, faults, summary);
   return summary.vacuous;
 }
 

@@ -280,8 +280,8 @@ void add_check_command(CLI::App& app, std::function<int()>& chosen) {
              "Give up after N search states for one key. Default: 0, which means no limit.");
   add_text(command, "--certificate", "FILE", options->certificate,
            "Write a proof of the verdict to FILE, which ordeal-verify can check. This doubles the checking "
-           "time. It is available for linearizable models, repeatable-read, and snapshot-isolation and "
-           "stronger levels.");
+           "time. It is available for linearizable models, sequential, repeatable-read, and "
+           "snapshot-isolation and stronger levels, but not for histories of queries.");
   add_text(
       command, "--minimise,--minimize", "FILE", options->minimise,
       "Reduce an invalid history to a small counterexample, and write it to FILE. This is not "

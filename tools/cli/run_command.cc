@@ -387,8 +387,8 @@ void add_run_options(CLI::App& command, RunCommandOptions& options) {
       "With --attach, store the system's real replies to the requests that show a violation. They may "
       "hold real data.");
   command.add_flag("--no-control", options.no_control,
-                   "Do not compare a symptom with a fresh copy without faults, and do not restart nodes to "
-                   "find a loss that their memory hides.");
+                   "Do not compare a symptom with a fresh copy without faults. Before the last reads, "
+                   "restart only the nodes whose disk has failed.");
   command.add_flag("--dry-run", options.dry_run,
                    "Check the plan, estimate its disk and memory, and list the faults that the environment "
                    "supports, without starting a run.");

@@ -186,7 +186,8 @@ void add_sim_options(CLI::App& command, SimCommandOptions& options) {
   add_sim_parallel_options(command, options.parallel, options.places);
   command.footer(
       "The defaults above are those of `ordeal run`. A plan's settings, or those of the random plan,\n"
-      "replace them. See docs/guides/simulator.md.\n" +
+      "replace them. Flags that shape the cluster, the load or the faults need a plan or --bin.\n"
+      "See docs/guides/simulator.md.\n" +
       command.get_footer());
 }
 

@@ -421,10 +421,17 @@ void Examiner::begin_cold_reads(MonotonicTime now) {
   for (const Op& open : clients_.open_requests()) warm_.doubt(open);
   std::vector<NodeId> nodes = cold_.suspects();
   std::erase_if(nodes, [&](NodeId node) { return health_.has_finished(node); });
-  if (nodes.empty()) return;
   // A workload without final reads has said so, and commands choose their own sample.
-  const bool has_read_data = system_kind(plan_).has_client_programs && !commands_ && tally_.recovered();
-  if (has_read_data && !plan_.control && !reads_cold()) {
+  const bool has_read_data =
+      system_kind(plan_).has_client_programs && !commands_ && tally_.recovered() && !plan_.control;
+  const auto is_excused = [&](const auto& each) { return nodes_.is_excused(each.first); };
+  if (has_read_data && std::ranges::any_of(nodes_.all(), is_excused)) {
+    tally_.leave_unchecked("cold-reads",
+                           "whether a node's memory hides a loss, because no node is restarted after "
+                           "damaged files or a permanent fault");
+  }
+  if (nodes.empty()) return;
+  if (has_read_data && !reads_cold()) {
     tally_.leave_unchecked("cold-reads",
                            fmt::format("whether the memory of {} hides a loss, because Ordeal cannot repeat "
                                        "this workload's final reads",
