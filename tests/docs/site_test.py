@@ -72,6 +72,22 @@ class QuietHandler(http.server.SimpleHTTPRequestHandler):
         pass
 
 
+def start_lesson(ordeal, course, number):
+    """Also brings the student's files along to the earlier labs from which this one copies."""
+    for earlier in {command[len("cp ../"):][:2] for command in copies_of(number)}:
+        if not (course / earlier).exists():
+            start_lesson(ordeal, course, earlier)
+            for command in copies_of(earlier):
+                subprocess.run(command, shell=True, cwd=course / earlier, check=True)
+    subprocess.run([ordeal, "learn", "start", str(int(number)), "--course", course, "--name", "Ada"],
+                   check=True, stdout=subprocess.DEVNULL)
+
+
+def copies_of(number):
+    [lesson] = SOURCE.glob(f"lessons/{number}-*/lesson.md")
+    return re.findall(r"(?m)^ {4,}(cp \.\./\d\d/.*)", lesson.read_text())
+
+
 class BuiltSite(unittest.TestCase):
     maxDiff = None
 
@@ -113,8 +129,7 @@ class BuiltSite(unittest.TestCase):
             commands = self.copy_commands(page)
             self.assertEqual(commands,
                              [line.replace("{{seed}}..{{last_seed}}", "1..1000") for line in written])
-            subprocess.run([ordeal, "learn", "start", str(int(number)), "--course", course, "--name", "Ada"],
-                           check=True, stdout=subprocess.DEVNULL)
+            start_lesson(ordeal, course, number)
             # This lesson asks for an edit before its first command.
             if number == "09":
                 shutil.copytree(SOURCE / "lessons/09-client/solution", course / number, dirs_exist_ok=True)
