@@ -56,8 +56,8 @@ class AttachedCluster : public Cluster {
   std::string image_;
   std::vector<ContainerState> targets_;  ///< as they were before the run
   std::vector<std::string> finished_;    ///< Targets::finished
-  std::map<std::size_t, Service>
-      checked_;                           ///< by index, the targets whose health check passed before the run
+  /// By index, the targets whose health check passed before the run.
+  std::map<std::size_t, Service> checked_;
   std::vector<std::string> not_healthy_;  ///< the other targets that have a health check
   ContainerRuntime runtime_;
   std::vector<Endpoint> endpoints_;
